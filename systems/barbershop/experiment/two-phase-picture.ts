@@ -26,7 +26,8 @@ function factsOfCoordinator({ stateOf }: ExperimentMoment): PictureBox['facts'] 
   const transaction = stateOf<NotedTransaction>('gateway', '2pc');
   if (transaction === undefined) return { transaction: 'none seen' };
 
-  const votes = stateOf<NotedVotes>('gateway', 'votes');
+  const noted = stateOf<NotedVotes>('gateway', 'votes');
+  const votes = noted?.tag === transaction.tag ? noted.byParticipant : undefined;
   return {
     votes: votes === undefined ? 'unknown' : Object.entries(votes).map(([name, vote]) => `${name} ${vote}`),
     'stored decision': transaction.decision ?? 'none yet',
@@ -47,7 +48,7 @@ function pictureOf(
     rows: [[{ name: 'You' }], [coordinator], boxes],
     links: ['You', ...participants].map((name) => ({ from: 'gateway', to: name })),
     caption:
-      'The others know the gateway as gateway-coordinator. ' +
+      'The gateway shows its latest deletion, of any client. The others know it as gateway-coordinator. ' +
       'Each box below the gateway is a service with its own database. From its yes until it learns the ' +
       'decision, it holds a lock on the user. The lock is in the database, so it outlasts a crash, and ' +
       'any instance of the service can finish what another has promised.',

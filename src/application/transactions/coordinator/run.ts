@@ -123,7 +123,7 @@ export class TransactionRun {
           return this.#parts.trees.change(this.#record, outcome, this.#thrown);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
-        const prepare = messages?.isOn ? notingVotes(messages, send) : send;
+        const prepare = messages?.isOn ? notingVotes(messages, this.#record, send) : send;
         const votes = await this.#renewing(collectVotes(this.#record, prepare));
         await this.#store((draft, nowMs) => decideTwoPhaseCommit(draft, votes, nowMs));
         messages?.add({ type: 'note', text: `stores its decision: ${this.#record.decision}` });
