@@ -94,8 +94,11 @@ it("folds the calls of traces that none of the action's clients has begun, with 
     inTrace('own', request('caused', 120)),
     inTrace('other', request('ping', 130)),
     response('ping', 140),
+    inTrace('foreign', received('a-1', 'click of another page', 150)),
+    inTrace('foreign', request('caused by that page', 160)),
   ];
-  expect(replay(events).entries.map(({ isRoutine }) => isRoutine)).toEqual([false, false, true, true]);
+  const { entries } = replay(events);
+  expect(entries.map(({ isRoutine }) => isRoutine)).toEqual([false, false, true, true, true]);
 });
 
 it('hides the calls that the experiment names, with their responses', () => {

@@ -79,10 +79,11 @@ function withKeyRow(entries: readonly Entry[], words: string | undefined): reado
 
 /** Returns the ids of the calls whose trace no client of this action has begun, such as health checks. */
 function callsOfOtherTraces({ recording, processes }: ReplayInputs): string[] {
+  const isClient = (source: string): boolean => !processes.some(({ instance }) => instance === source);
   const calls = [...recording.messages].filter(([, { traceId }]) => traceId !== undefined);
   const ownTraces = new Set(
     calls
-      .filter(([, { sent }]) => !processes.some(({ instance }) => instance === sent?.source))
+      .filter(([, { sent }]) => sent !== undefined && isClient(sent.source))
       .map(([, { traceId }]) => traceId),
   );
   return calls.filter(([, { traceId }]) => !ownTraces.has(traceId)).map(([id]) => id);
