@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { rowsOf } from './replay-rows.ts';
 
-/** Each entry leaves a picture of its own. Sentences in brackets are routine. */
+/** Each entry leaves a picture of its own. Sentences in brackets are routine, and `key` is the key row. */
 function rows(sentences, { showsRoutine = false, open = [] } = {}) {
   const entries = sentences.map((sentence, index) => ({
     sentence,
     fate: 'received',
     isRoutine: sentence.startsWith('('),
+    isKey: sentence === 'key',
     moment: index + 1,
   }));
   const moments = [undefined, ...sentences].map((_, index) => ({
@@ -44,6 +45,22 @@ it('puts the entries of an open fold after it', () => {
 
 it('folds nothing in a short replay', () => {
   expect(rows(times(20, 'ask'))).toHaveLength(21);
+});
+
+const distinct = (count, word) => Array.from({ length: count }, (_, index) => `${word} ${index + 1}`);
+
+it('folds a replay without repeats to twenty rows, between its key row and its last five', () => {
+  const lines = outline(['key', ...distinct(27, 'row'), '(heartbeat)']);
+
+  expect(lines).toHaveLength(20);
+  expect(lines.slice(12, 15)).toEqual(['row 11 @12', '11 @23', 'row 23 @24']);
+});
+
+it('never folds the key row or what leads to it as excess', () => {
+  const lines = outline([...distinct(20, 'before'), 'key', ...distinct(9, 'after')]);
+
+  expect(lines.slice(20, 24)).toEqual(['before 20 @20', 'key @21', '4 @25', 'after 5 @26']);
+  expect(rows(distinct(30, 'no key'))).toHaveLength(31);
 });
 
 it('counts entries as repeats although their measured times differ', () => {

@@ -1,21 +1,30 @@
 import type { Replay, ReplayEntry, ReplayMoment } from '../../showcase/wire.ts';
 
-/** A longer replay folds its repeats. */
+/** A longer replay is folded. */
 const unfoldedRowsMax = 20;
 const foldedEntriesMin = 3;
+/** The last rows tell how a step came out, so they are never folded as excess. */
+const closingRowCount = 5;
+/** The rows of the starting point and of the end. */
+const framingRowCount = 2;
+
+/** The entries of one row: a single one, or a fold. */
+interface EntryGroup {
+  readonly entries: readonly ReplayEntry[];
+  readonly foldedAs?: 'repeats' | 'excess';
+}
 
 /** One stop of the player. `moment` is a position in the replay's `moments`. */
 export type ReplayRow = { readonly moment: number } & (
   | { readonly kind: 'start' | 'end' }
   | { readonly kind: 'entry'; readonly entry: ReplayEntry; readonly isInFold: boolean }
-  | {
+  | (Required<EntryGroup> & {
       readonly kind: 'fold';
       /** The position of its first entry in the replay. */
       readonly id: number;
-      readonly entries: readonly ReplayEntry[];
       /** The entries of an open fold follow it as rows of their own. */
       readonly isOpen: boolean;
-    }
+    })
 );
 
 export interface RowChoices {
@@ -30,19 +39,20 @@ export const gistOf = ({ sentence }: ReplayEntry): string => sentence.replace(/ 
 export function rowsOf(replay: Replay, { showsRoutine, openFolds }: RowChoices): ReplayRow[] {
   const isShown = ({ isRoutine }: ReplayEntry): boolean => showsRoutine || !isRoutine;
   const shown = replay.entries.filter(isShown);
-  const runs = shown.length > unfoldedRowsMax ? runsOfRepeats(shown) : shown.map((entry) => [entry]);
+  const withoutRepeats = shown.length > unfoldedRowsMax ? foldRepeats(shown) : shown.map(alone);
+  const groups = showsRoutine ? withoutRepeats : foldExcess(withoutRepeats);
   const lastSetup = replay.entries[replay.entries.findIndex(isShown) - 1];
   const rows: ReplayRow[] = [{ kind: 'start', moment: lastSetup?.moment ?? 0 }];
   const lastMoment = (): number => rows.at(-1)?.moment ?? 0;
 
-  for (const entries of runs) {
-    const isFold = entries.length >= foldedEntriesMin;
+  for (const { entries, foldedAs } of groups) {
+    const isFold = foldedAs !== undefined;
     const id = isFold ? replay.entries.indexOf(entries[0] as ReplayEntry) : -1;
     const isOpen = !isFold || openFolds.has(id);
 
     if (isFold) {
       const moment = isOpen ? lastMoment() : (entries.at(-1)?.moment ?? 0);
-      rows.push({ kind: 'fold', id, entries, isOpen, moment });
+      rows.push({ kind: 'fold', id, entries, foldedAs, isOpen, moment });
     }
     if (!isOpen) continue;
     for (const entry of entries)
@@ -56,6 +66,29 @@ export function rowsOf(replay: Replay, { showsRoutine, openFolds }: RowChoices):
 
 const boxesOf = (moment: ReplayMoment | undefined): string =>
   JSON.stringify([moment?.picture.rows, moment?.processes]);
+
+const alone = (entry: ReplayEntry): EntryGroup => ({ entries: [entry] });
+
+function foldRepeats(entries: readonly ReplayEntry[]): EntryGroup[] {
+  return runsOfRepeats(entries).flatMap((run): EntryGroup[] =>
+    run.length >= foldedEntriesMin ? [{ entries: run, foldedAs: 'repeats' }] : run.map(alone),
+  );
+}
+
+/** Folds the rows that are too many, as far as they lie between the key row and the closing rows. */
+function foldExcess(groups: readonly EntryGroup[]): readonly EntryGroup[] {
+  const keyPosition = groups.findIndex(({ entries }) => entries.some(({ isKey }) => isKey));
+  if (keyPosition < 0) return groups;
+
+  const foldRowCount = 1;
+  const openingRowsMax = unfoldedRowsMax - framingRowCount - closingRowCount - foldRowCount;
+  const start = Math.max(keyPosition + 1, openingRowsMax);
+  const count = groups.length - closingRowCount - start;
+  if (count < foldedEntriesMin) return groups;
+
+  const entries = groups.slice(start, start + count).flatMap((group) => group.entries);
+  return groups.toSpliced(start, count, { entries, foldedAs: 'excess' });
+}
 
 /** Neighbours that each repeat an earlier entry form one run. Any other entry is a run by itself. */
 function runsOfRepeats(entries: readonly ReplayEntry[]): ReplayEntry[][] {

@@ -12,7 +12,9 @@ const fateTexts: Partial<Record<ReplayEntry['fate'], string>> = {
 
 export function RowSentence({ row }: { readonly row: ReplayRow }): ReactNode {
   if (row.kind === 'entry') return <EntrySentence entry={row.entry} />;
-  if (row.kind === 'fold') return describeFold(row.entries);
+  if (row.kind === 'fold') {
+    return row.foldedAs === 'repeats' ? describeRepeats(row.entries) : describeExcess(row.entries);
+  }
   return row.kind === 'start' ? 'This is the starting point.' : 'This is how the step ended.';
 }
 
@@ -26,7 +28,11 @@ function EntrySentence({ entry }: { readonly entry: ReplayEntry }): ReactNode {
   );
 }
 
-function describeFold(entries: readonly ReplayEntry[]): string {
+function describeExcess(entries: readonly ReplayEntry[]): string {
+  return `${entries.length} rows are folded here. The last one: ${entries.at(-1)?.sentence}`;
+}
+
+function describeRepeats(entries: readonly ReplayEntry[]): string {
   const repeats = [...Map.groupBy(entries, gistOf)].toSorted(([, a], [, b]) => b.length - a.length);
   if (repeats.length === 1) return `${entries.length} more times: ${repeats[0]?.[0]}`;
 
