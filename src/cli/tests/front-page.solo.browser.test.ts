@@ -86,6 +86,14 @@ async function failingStep(number, verdict = /^Not as expected\. /) {
   return text;
 }
 
+/** Polls the text of the replay, with its folds opened. */
+const unfoldedMessages = () =>
+  expect.poll(async () => {
+    const folds = region('Messages').getByRole('button', { expanded: false });
+    await folds.evaluateAll((buttons) => buttons[0]?.click());
+    return region('Messages').innerText();
+  }, patiently);
+
 const blockedStep = (number) => failingStep(number, /^Not started\. /);
 
 async function heal() {
@@ -242,7 +250,9 @@ describe('the experiments', () => {
     expect(execSync(`${curl} -s`).toString()).toContain('Causal dependencies not satisfied');
     await expectReadablePicture();
     expect(await step(5)).toContain('"blue" at kvs-3: 200');
+    expect(await blockedStep(4)).toContain('kvs-3 no longer holds the old colour. Press step 6 first');
     expect(await step(6)).toBe('All 3 replicas hold "blue".');
+    await textOf('Messages').toContain('kvs-1 takes a write with a later timestamp');
     expect(await step(7)).toBe('Ada read at kvs-3: 200 "blue".');
     await textOf('The code').toContain('!state.coversAll(token)');
   });
@@ -288,7 +298,7 @@ describe('the experiments', () => {
     expect(await step(2)).toContain('was killed. Kim sent 9 and Lee received 9: 0 lost, 0 repeated.');
     await textOf('Processes').toMatch(/reconnections\s+[1-9]/);
     await textOf('Messages').toMatch(/You kill chat-\d.*asks for the messages after \d/s);
-    await textOf('Messages').toMatch(/Kim sends message 9.*Lee receives message 9/s);
+    await unfoldedMessages().toMatch(/Kim sends message 9.*Lee receives message 9/s);
     expect(await step(3)).toBe('The step erase-chats is being retried.');
     await expectReadablePicture();
     expect(await step(4)).toBe("The transaction is committed. Kim's sign-in gets 400.");

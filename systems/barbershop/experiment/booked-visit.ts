@@ -63,6 +63,7 @@ export class BookedVisit {
     await sendToShop(this.#context, 'POST', `/booking/appointments/${this.#id}/cancel`, {
       headers: this.customer.headers,
       says: "asks {to} to cancel Kim's visit",
+      isRoutine: true,
     });
   }
 

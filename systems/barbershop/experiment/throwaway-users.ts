@@ -34,7 +34,9 @@ export async function signInStatusOf(
 ): Promise<number> {
   const url = `${context.addressOf('gateway')}/authen/authen/signin`;
   const says = `asks {to} to sign ${firstName} in`;
-  return (await context.send({ method: 'POST', url, body: credentials, from, says })).status;
+  const explain = (status: number): string =>
+    `${firstName} ${status === 200 ? 'can still' : 'cannot'} sign in`;
+  return (await context.send({ method: 'POST', url, body: credentials, from, says, explain })).status;
 }
 
 /** The accounts of an experiment, which last no longer than its page. */

@@ -14,6 +14,7 @@ import { drawEcho, ownDelayOf, recallEcho } from './picture.ts';
 const delayS = 3;
 const setDelayTimeoutMs = 10_000;
 const protocolNames: Readonly<Record<CallProtocol, string>> = { http: 'HTTP', grpc: 'gRPC' };
+const noResponse = 'none';
 const callFile = new URL('../service-b/call-a.ts', import.meta.url);
 
 interface CallResult {
@@ -143,8 +144,9 @@ export class EchoExperiment implements Experiment {
 
   async #call(via: CallProtocol): Promise<CallResult> {
     const url = `${this.#context.addressOf('echo-b')}/call-echo?msg=hello&via=${via}`;
-    this.#lastResponses[protocolNames[via]] = 'no response';
-    const { status, body, tookMs } = await this.#context.send<{ error: string }>({ url });
+    const says = `asks {to} to call A over ${protocolNames[via]}`;
+    this.#lastResponses[protocolNames[via]] = noResponse;
+    const { status, body, tookMs } = await this.#context.send<{ error: string }>({ url, says });
 
     const summary = `${status} in ${tookMs} ms`;
     this.#lastResponses[protocolNames[via]] = summary;
@@ -155,8 +157,13 @@ export class EchoExperiment implements Experiment {
   }
 
   async #callBothWays(expectedError: string): Promise<StepObservation> {
+    for (const name of Object.values(protocolNames)) this.#lastResponses[name] = noResponse;
     const calls = [await this.#call('http'), await this.#call('grpc')];
-    const health = await this.#context.send({ url: `${this.#context.addressOf('echo-b')}/health` });
+
+    const health = await this.#context.send({
+      url: `${this.#context.addressOf('echo-b')}/health`,
+      explain: (status) => (status === 200 ? 'B itself is healthy' : undefined),
+    });
     return {
       text: `${calls.map(({ text }) => text).join(' ')} B's health check: ${health.status}.`,
       isAsExpected: calls.every(({ error }) => error === expectedError) && health.status === 200,

@@ -13,12 +13,16 @@ import type {
 } from 'holdfast/topology';
 import { type ClientResult, ExperimentClient } from './client.ts';
 import { clientStatesOf, drawKvs, recallKvs } from './picture.ts';
-import { ReplicaNetwork } from './replicas.ts';
-import { positionsAhead } from './vectors.ts';
+import { ReplicaNetwork, type ReplicaState } from './replicas.ts';
+import { formatVector, positionsAhead } from './vectors.ts';
 
 const colours = ['red', 'green', 'blue', 'amber', 'violet', 'teal', 'pink'];
 const waitMaxMs = 15_000;
 const clientsFile = 'src/storage/causal-store/core/clients.ts';
+
+/** Two writes may have the same colour, so the vector is named too. */
+const describeHolding = (state: ReplicaState | undefined): string =>
+  state === undefined ? 'no response' : `${state.value} at ${formatVector(state.vector)}`;
 
 /** Two clients write one key on both sides of a partition. */
 export class KvsExperiment implements Experiment {
@@ -127,13 +131,13 @@ export class KvsExperiment implements Experiment {
           'Ben gets the old colour, because he has seen nothing newer. Ada gets 503: her vector counts a ' +
           `write that ${last} lacks.`,
         keyRow: 'to Ada',
-        findBlocker: () => this.#requireMissedWrite(),
+        findBlocker: async () => (await this.#requireMissedWrite()) ?? this.#requireOldColour(),
         run: () => this.#readAtLast(),
       },
       {
         label: `Let Ben write at ${last}`,
         expectation: 'That succeeds too. Each side now has a write that the other lacks.',
-        keyRow: 'takes a newer write',
+        keyRow: 'takes a write',
         findBlocker: () => this.#requireMissedWrite(),
         run: () => this.#writeOnOneSide(this.#ben, this.#last, this.#first),
       },
@@ -142,7 +146,7 @@ export class KvsExperiment implements Experiment {
         expectation:
           'The replicas exchange what they missed. The two writes are concurrent, so no vector can order ' +
           'them. All keep the one with the later timestamp.',
-        keyRow: 'takes a newer write',
+        keyRow: 'takes a write',
         findBlocker: () => this.#requireConcurrentWrites(),
         run: () => this.#reconnect(),
       },
@@ -251,6 +255,12 @@ export class KvsExperiment implements Experiment {
     return { text: `${name} lacks no write that Ada has seen.`, pressFirst: 3 };
   }
 
+  async #requireOldColour(): Promise<StepBlocker | undefined> {
+    const hasOwnWrite = (await this.#requireConcurrentWrites()) === undefined;
+    if (!hasOwnWrite) return undefined;
+    return { text: `${this.#last.name} no longer holds the old colour.`, pressFirst: 6 };
+  }
+
   async #requireConcurrentWrites(): Promise<StepBlocker | undefined> {
     const left = await this.#network.stateOf(this.#first);
     const right = await this.#network.stateOf(this.#last);
@@ -267,19 +277,18 @@ export class KvsExperiment implements Experiment {
   async #agreement(withinMs = waitMaxMs): Promise<StepObservation> {
     const { replicas } = this.#network;
     const latest = JSON.stringify(this.#latestValue);
-    let values: string[] = [];
+    let states: (ReplicaState | undefined)[] = [];
     const agree = async (): Promise<boolean> => {
-      const states = await this.#network.states();
-      values = states.map((state) => state?.value ?? 'no response');
+      states = await this.#network.states();
       const vectors = new Set(states.map((state) => String(state?.vector)));
-      return values.every((value) => value === latest) && vectors.size === 1;
+      return states.every((state) => state?.value === latest) && vectors.size === 1;
     };
 
     const hasAgreed = await this.#context
       .waitFor('the replicas to agree', agree, withinMs)
       .catch(() => false);
     if (hasAgreed) return { text: `All ${replicas.length} replicas hold ${latest}.`, isAsExpected: true };
-    const held = replicas.map(({ name }, index) => `${name}: ${values[index]}`);
+    const held = replicas.map(({ name }, index) => `${name}: ${describeHolding(states[index])}`);
     return { text: `The replicas have not agreed on ${latest} (${held.join(', ')}).`, isAsExpected: false };
   }
 }

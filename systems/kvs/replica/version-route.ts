@@ -35,7 +35,9 @@ function describeStoreChange(
   { write }: NotedStoreState,
 ): string | undefined {
   const isSameWrite = before?.life === write?.life && before?.sequence === write?.sequence;
-  return isSameWrite || write === null ? undefined : 'takes a newer write as the value of the key';
+  if (isSameWrite || write === null) return undefined;
+  if (before === null) return 'takes a write as the first value of the key';
+  return 'takes a write with a later timestamp as the value of the key';
 }
 
 /**

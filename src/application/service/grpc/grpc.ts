@@ -19,6 +19,7 @@ import type {
 } from '../../../network/grpc/index.ts';
 import { tooBusyMessage } from '../requests/intake.ts';
 import type { ForwardGrpc, ProtocolServerContext } from '../requests/serving.ts';
+import { grpcStatusName } from '../telemetry/status.ts';
 
 export interface GrpcServerTransportOptions extends ProtocolServerContext {
   readonly services: readonly GrpcService[];
@@ -169,7 +170,7 @@ export class GrpcServerTransport {
   #recordResponse(context: CallContext | undefined, status: number): void {
     const { messages } = this.#options.host;
     if (!messages?.isOn || context?.callerSpanId === undefined) return;
-    recordResponse(messages, context.callerSpanId, status === 0 ? 'OK' : `gRPC status ${status}`);
+    recordResponse(messages, context.callerSpanId, grpcStatusName(status));
   }
 
   #observe(event: GrpcEvent): void {
