@@ -278,7 +278,7 @@ describe('the experiments', () => {
       `${leader} has a majority, with its own vote, and leads term ${term}`,
       'toystore-1 responds 200 to your client',
     ];
-    await textOf('Messages').toMatch(new RegExp(election.join('.*'), 's'));
+    await unfoldedMessages().toMatch(new RegExp(election.join('.*'), 's'));
     await textOf('Messages').not.toMatch(/responds to a heartbeat/);
 
     await expectReadablePicture();
@@ -335,7 +335,7 @@ describe('the experiments', () => {
     );
     expect(await step(3)).toMatch(/got 204.*sign-in gets 400/);
     await step(4);
-    await textOf('Messages').toMatch(/stores its decision: commit[\s\S]*You kill gateway/);
+    await unfoldedMessages().toMatch(/stores its decision: commit[\s\S]*You kill gateway/);
     await textOf('Messages').not.toMatch(/signup|rpc\/mode/);
     await textOf('gateway').toMatch(/stored decision\s+commit/);
     await step(5);
