@@ -26,6 +26,7 @@ export class NodeConnection implements Connection {
   #endedHere = false;
   #endedThere = false;
   #destroyed = false;
+  #isSocketClosed = false;
 
   constructor(options: {
     readonly socket: Socket;
@@ -69,7 +70,10 @@ export class NodeConnection implements Connection {
     socket.on('error', (error) => {
       this.#error = error;
     });
-    socket.on('close', () => this.#pass(0, () => this.#close(), true));
+    socket.on('close', () => {
+      this.#isSocketClosed = true;
+      this.#pass(0, () => this.#close(), true);
+    });
   }
 
   /** Connects now, or once the injected fault allows it. */
@@ -116,6 +120,12 @@ export class NodeConnection implements Connection {
     this.#destroyed = true;
     this.#outward.clear();
     this.#inward.clear();
+
+    if (this.#isSocketClosed) {
+      // An injected fault was holding that event in the queue that has just been cleared.
+      queueMicrotask(() => this.#close());
+      return;
+    }
     // The connection is reset, so that the peer does not mistake a truncated stream for a complete one.
     if (this.#opened && !this.#socket.destroyed) resetSocket(this.#socket);
     else this.#socket.destroy();

@@ -93,6 +93,21 @@ describe('network faults of the real host', () => {
     line.close();
   });
 
+  it('reports the close of a destroyed connection, although a fault was holding its end back', async () => {
+    const line = await dial();
+    line.connection.end();
+    host.faults.inject({ kind: 'network', peer: `127.0.0.1:${line.port}`, drop: true });
+    await untilReal(() => line.atServer.includes('closed'), 'the server has closed');
+    await pass(30);
+    expect(line.atClient).toEqual([]);
+
+    line.connection.destroy();
+
+    await untilReal(() => line.atClient.length > 0, 'it is closed');
+    expect(line.atClient).toEqual(['closed']);
+    line.close();
+  });
+
   it('delays traffic in both directions and keeps its order', async () => {
     const line = await dial();
     host.faults.inject({ kind: 'network', peer: `127.0.0.1:${line.port}`, delayMs: 25 });
