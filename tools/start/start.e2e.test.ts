@@ -173,7 +173,8 @@ describe('npm start -- --watch', () => {
   let up: TestProcess;
   beforeAll(async () => {
     up = await start('--watch');
-    await up.sees(/Watching for changes/);
+    // Linking the sources of every process costs more than their start.
+    await up.sees(/Watching for changes/, 150_000);
   });
   afterAll(() => checkout.stopProcesses());
 

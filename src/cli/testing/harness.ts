@@ -14,6 +14,8 @@ export const fixtureServiceUrl = new URL('./fixture-service.ts', import.meta.url
 export const testWaitTimeoutMs = 60_000;
 /** The timeout for a whole system to start. */
 export const startTimeoutMs = 60_000;
+/** The timeout for `--watch` to link the sources of every process, which costs more than their start. */
+export const watchTimeoutMs = 150_000;
 
 /**
  * A config of two systems of fixtures on free ports, with a fixture for a registry and a gateway. `services`

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { TestFolder, untilExited } from '../testing/harness.ts';
+import { TestFolder, untilExited, watchTimeoutMs } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -95,7 +95,7 @@ describe('up --watch', () => {
       '.env': 'MARK=!',
     });
     const up = await folder.up(['--watch']);
-    await up.sees(/Watching for changes/);
+    await up.sees(/Watching for changes/, watchTimeoutMs);
     const get = await gatewayClient();
     await expect.poll(() => get('/words/')).toBe('200 one!');
     const seen = new Set();

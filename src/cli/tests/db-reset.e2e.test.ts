@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
-import { TestFolder } from '../testing/harness.ts';
+import { TestFolder, watchTimeoutMs } from '../testing/harness.ts';
 
 it('watch mode names an edited migration once, refreshes types, and goes on after db reset', async () => {
   const folder = new TestFolder(`export default { services: { notes: { module: './notes.ts' } },
@@ -16,7 +16,7 @@ it('watch mode names an edited migration once, refreshes types, and goes on afte
   writeTable('half TEXT');
   await folder.run('db', 'types');
   const up = await folder.up(['--watch']);
-  await up.sees(/Watching for changes/);
+  await up.sees(/Watching for changes/, watchTimeoutMs);
 
   writeTable('whole TEXT');
   await up.sees(/db reset notes/);

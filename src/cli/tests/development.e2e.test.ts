@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder } from '../testing/harness.ts';
+import { startTimeoutMs, TestFolder, watchTimeoutMs } from '../testing/harness.ts';
 
 const api = import.meta.resolve('holdfast/api');
 const contracts = (more = '') => `
@@ -88,7 +88,7 @@ it('a breakpoint in a transaction trips no deadline, retry or lease', async () =
 it('--watch routes a new operation, and keeps the routes of a broken config', async () => {
   const { folder, get } = project();
   const up = await folder.up(['--watch']);
-  await up.sees(/Watching for changes/);
+  await up.sees(/Watching for changes/, watchTimeoutMs);
   expect(up.out.slice(0, up.out.indexOf('are ready'))).not.toMatch(/INFO (?!.*listening)/);
   expect(await get('/added')).toMatch(/^404/);
   folder.write('front.ts', front('added: () => 7'));
