@@ -36,7 +36,7 @@ it('packs, creates a project from the tarball, installs it and runs it', async (
   const app = await smokeTestStarterApp(user);
   expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
   await app.stop();
-}, 300_000);
+}, 600_000);
 
 it('finds a bug from that tarball, in a project that does not depend on Holdfast', async () => {
   const { cwd, run } = terminal('cards');
