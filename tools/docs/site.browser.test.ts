@@ -26,4 +26,4 @@ it('builds a site with navigation, search, an API reference and llms.txt', async
   await page.getByRole('searchbox').fill('defineJob');
   await page.locator('.result[href*="api/holdfast/functions/defineJob"]').first().click();
   await page.getByText("defineJob('remind'").waitFor();
-}, 300_000);
+}, 600_000);

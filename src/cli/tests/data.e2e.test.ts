@@ -1,4 +1,12 @@
-import { existsSync, mkdirSync, readdirSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { fixtureConfigText, TestFolder } from '../testing/harness.ts';
@@ -111,9 +119,10 @@ describe("an instance's log file", () => {
       /The log of echo-a-1 cannot be written \(.*ENOSPC.*\): until it can, its lines are only here\.\n/,
     );
     unlinkSync(place('logs/echo-a-1.log'));
+    // `holdfast logs` prints only the end, which this process replaces every second.
     await expect
-      .poll(async () => (await folder.run('logs', 'echo-a')).out)
-      .toMatch(/^echo-a-1 \| \.\.\. \d+ lines are missing here: this file could not be written\.\n/m);
+      .poll(() => readFileSync(place('logs/echo-a-1.log'), 'utf8'))
+      .toMatch(/^\S+Z \.\.\. \d+ lines are missing here: this file could not be written\.\n/m);
   });
 });
 
