@@ -82,7 +82,7 @@ export class MessageRecord {
   }
 
   /**
-   * Reports each change of what `read` returns. While somebody watches, it is called around each message and
+   * Reports each change of what `read` returns. While the record is on, it is called around each message and
    * by `readStates`. It must change nothing, and return a new, small JSON value without payloads or secrets.
    */
   track<State>(topic: string, read: () => State, describe?: DescribeStateChange<State>): void {

@@ -296,7 +296,7 @@ export class ExperimentSession {
     };
   }
 
-  /** Counts from 1. Undefined for an action that is no step. */
+  /** Counts from 1. Undefined for an action that is not a step. */
   #stepNumberOf(action: Action): number | undefined {
     const steps: readonly Action[] = this.#experiment.steps;
     return steps.includes(action) ? steps.indexOf(action) + 1 : undefined;
