@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { seedOf } from 'holdfast/host/acceptance';
 import { Prng } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
-import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { BarbershopUnderTest, realTimeouts } from '../testing/barbershop.ts';
 import { ConcurrentChatUsers } from '../testing/crowd.ts';
 
 const killEveryMs = 10_000;
@@ -14,7 +14,7 @@ afterEach(() => shop?.stop());
 
 it('2,000 clients in 200 chats lose and duplicate no message while instances are killed', async () => {
   const prng = new Prng(seedOf(import.meta.url));
-  shop = await BarbershopUnderTest.start();
+  shop = await BarbershopUnderTest.start(realTimeouts);
   const crowd = await ConcurrentChatUsers.gather(shop, {
     pairs: 10,
     chatsEach: 20,

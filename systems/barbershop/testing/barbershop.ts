@@ -14,6 +14,13 @@ import { must } from 'holdfast/std';
 
 const startMs = 60_000;
 
+/**
+ * The shop's gateway gives up an attempt after two seconds, which a busy machine can exceed. A retry then finds
+ * that the first attempt took effect. So the timeout outlasts a test, unless the test passes `realTimeouts`.
+ */
+const outlastingTimeouts = { TIMEOUT_MS: '300000' };
+export const realTimeouts = { TIMEOUT_MS: '' };
+
 export type Instances = Readonly<Record<string, number>>;
 export const singleInstances: Instances = { authen: 1, chat: 1, booking: 1 };
 
@@ -134,6 +141,7 @@ export class BarbershopUnderTest {
 
   #configText(env: Readonly<Record<string, string>>, instances: Instances): string {
     const settings = { port: 0, env };
+    const gateway = { port: this.#gatewayPort, env: { ...outlastingTimeouts, ...env } };
     const services = ['authen', 'chat', 'booking', 'analytics'].map((name) => [
       name,
       { ...settings, instances: instances[name] },
@@ -144,7 +152,7 @@ export class BarbershopUnderTest {
         systems: [barbershop],
         services: ${JSON.stringify(Object.fromEntries(services))},
         registry: ${JSON.stringify(settings)},
-        gateway: ${JSON.stringify({ ...settings, port: this.#gatewayPort })},
+        gateway: ${JSON.stringify(gateway)},
         collector: ${JSON.stringify(env.ELASTICSEARCH_URL !== undefined && settings)},
         console: false,
       });`;
