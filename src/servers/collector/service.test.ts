@@ -10,7 +10,7 @@ import { startCollector } from './testing/collector.ts';
 import { encodeOtlpLogsRequest } from './testing/messages.ts';
 import { createTestLogQuery, TelemetryStoreUnderTest } from './testing/store.ts';
 
-it('a log line is in the store when it is acknowledged, and is then shipped to Logstash', async () => {
+it('an acknowledged log line is stored, is shipped to Logstash, and is read only with the key', async () => {
   const shipped = [];
   const logstash = createServer(async (request, response) => {
     shipped.push(await text(request));
@@ -34,4 +34,6 @@ it('a log line is in the store when it is acknowledged, and is then shipped to L
   expect(status).toBe(200);
   expect(findLogs(store.archive, createTestLogQuery()).records).toMatchObject([{ body: 'kept' }]);
   await expect.poll(() => shipped.join()).toContain('"message":"kept"');
+  for (const path of ['/v1/logs', '/v1/logs/tail', '/v1/traces', '/v1/status'])
+    expect((await fetch(collector.address + path)).status, path).toBe(401);
 });

@@ -84,6 +84,17 @@ it('retries a GET that timed out on another instance, but not a POST or a PATCH'
   expect(logged()).toContain('Attempt 1');
 });
 
+it("retries a write that timed out if its service's policy calls it idempotent", async () => {
+  let attemptCount = 0;
+  function silentOnce(_, response) {
+    if (++attemptCount > 1) response.end('done');
+  }
+  const policy = { attemptTimeoutMs: 100, idempotent: ['PUT /*'] };
+  const { ask } = await startBefore([silentOnce, silentOnce], policy);
+
+  expect(await ask('PUT')).toBe('200 done');
+});
+
 it('is too busy only when every instance is at its task limit', async () => {
   const held = [];
   const hold = (_, response) => held.push(response);

@@ -31,3 +31,21 @@ it.each([
   expect(await statusesWith({ 'x-holdfast-key': clusterKey })).toEqual([400, 400, 400]);
   expect(await (await fetch(`${registry.address}/status`)).text()).toContain('is alive');
 });
+
+it('lists an instance with the lease that it asks for, until it is removed', async () => {
+  const env = { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' };
+  const registry = await startService(registryService(), { host: steadyHost(), env });
+  onTestFinished(() => registry.drain(0));
+  async function ask(method, path, json) {
+    const url = `${registry.address}/v1/services/a${path}`;
+    return (await fetch(url, { method, body: JSON.stringify(json) })).json();
+  }
+  const instance = { incarnation: 'first', host: '127.0.0.1', port: registry.port, state: 'ready' };
+
+  const listed = await ask('PUT', '/instances/a-1', { ...instance, leaseMs: 30_000 });
+  expect(listed).toMatchObject({ leaseMs: 30_000 });
+  expect(await ask('GET', '')).toMatchObject({ instances: [instance] });
+
+  await ask('DELETE', '/instances/a-1?incarnation=first');
+  expect(await ask('GET', '')).toMatchObject({ instances: [] });
+});

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { constants, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import {
   clockAcceptance,
   type DiskStage,
@@ -48,3 +48,28 @@ it.runIf(process.platform === 'linux')(
     expect(made).toMatchObject({ ok: false, failure: { kind: 'not-found' } });
   },
 );
+
+/** Returns the flags with which this process has opened a file, as Linux reports them. */
+function openFlagsOf(path) {
+  const { ino, dev } = statSync(path);
+  const descriptor = readdirSync('/proc/self/fd').find((name) => {
+    const opened = statSync(`/proc/self/fd/${name}`, { throwIfNoEntry: false });
+    return opened?.ino === ino && opened.dev === dev;
+  });
+  const [, octal] = /flags:\s+(\d+)/.exec(readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8'));
+  return Number.parseInt(octal, 8);
+}
+
+// Only a power cut would show the flag's effect.
+it.runIf(process.platform === 'linux')('opens a write-through file with O_DSYNC', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-disk-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'file');
+
+  const opened = await new Promise((done) =>
+    host.disk.open(path, { create: true, writeThrough: true }, done),
+  );
+  onTestFinished(() => new Promise((done) => opened.value.close(done)));
+
+  expect(openFlagsOf(path) & constants.O_DSYNC).toBe(constants.O_DSYNC);
+});
