@@ -41,6 +41,11 @@ it('A has port 8080, and B has port 8081', () => {
   expect([echo.services['echo-a'].ports[0], echo.services['echo-b'].port]).toEqual([8080, 8081]);
 });
 
+it('the gateway has a route to each service', () => {
+  for (const service of ['echo-a', 'echo-b'])
+    expect(echo.routes).toContainEqual({ prefix: `/${service}`, service });
+});
+
 describe.each([
   ['http', 'endpoint=/echo'],
   ['grpc', 'procedure=Echo'],

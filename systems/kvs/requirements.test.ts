@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startService } from 'holdfast/service';
 import { freePort, steadyHost } from 'holdfast/service/testing';
+import { request } from 'undici';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { readKvsEnvironment } from './replica/environment.ts';
 import { kvsService } from './replica/service.ts';
@@ -29,8 +30,9 @@ async function start(variables = {}) {
   async function ask(method, path, json, headers) {
     const init = { method, headers: { 'content-type': 'application/json', ...headers } };
     const body = JSON.stringify(json);
-    const response = await fetch(service.address + path, { ...init, body });
-    return { status: response.status, ...(await response.json()) };
+    // The original clients send a body with GET, which `fetch` refuses.
+    const response = await request(service.address + path, { ...init, body });
+    return { status: response.statusCode, ...(await response.body.json()) };
   }
   return {
     ask,
@@ -130,17 +132,20 @@ it('a proxy forwards requests and responses, and responds 503 without its main i
 describe('replicas', () => {
   it('serve no request before the write that its causal metadata names', async () => {
     const [one, other] = await startPair();
+    const proxy = await start({ FORWARDING_ADDRESS: other.address });
     partition(one, other);
     const token = (await one.ask('PUT', '/kvs/c', { value: 'seen' }))['causal-metadata'];
     const metadata = { 'causal-metadata': token };
 
     const early = [
       await other.ask('GET', '/kvs/c', undefined, metadata),
+      await other.ask('GET', '/kvs/c', metadata),
+      await proxy.ask('GET', '/kvs/c', undefined, metadata),
       await other.ask('GET', '/kvs', undefined, metadata),
       await other.ask('PUT', '/kvs/d', { value: 1, ...metadata }),
       await other.ask('DELETE', '/kvs/old', metadata),
     ];
-    expect(early.map(({ status }) => status)).toEqual([503, 503, 503, 503]);
+    expect(early.map(({ status }) => status)).toEqual([503, 503, 503, 503, 503, 503]);
 
     for (const replica of [one, other]) replica.faults.healAll();
     await expect

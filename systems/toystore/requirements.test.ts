@@ -16,9 +16,17 @@ import toystore from './system.ts';
 
 /** Tests the requirements of the toy store, with all its services in this process. */
 
-const host = steadyHost();
+const steady = steadyHost();
+let skippedMs = 0;
+const clock = {
+  nowMs: () => steady.clock.nowMs() + skippedMs,
+  wallMs: () => steady.clock.wallMs(),
+  setTimer: (delayMs, fire) => steady.clock.setTimer(delayMs, fire),
+};
+const host = { ...steady, clock };
 const keyed = { 'x-holdfast-key': 'the-key-of-this-test' };
 const exit = () => {};
+const cacheLeaseMs = 1_000;
 
 async function start(definition, env, port) {
   const service = await startService(definition, { host, env, port });
@@ -52,15 +60,20 @@ async function startStore(replicaCount, variables = {}) {
     return start(orderService(environment, exit), env, environment.port);
   }
 
+  function startFront(more = {}) {
+    return start(frontEndService(readFrontEndEnvironment(env)), { ...env, ...more });
+  }
+
   const catalog = await startCatalog();
   const replicas = await Promise.all(orderPorts.map((_, index) => startReplica(index + 1)));
-  const front = await start(frontEndService(readFrontEndEnvironment(env)), env);
+  const front = await startFront();
   return {
     catalog,
     replicas,
     front,
     startCatalog,
     startReplica,
+    startFront,
     stockOf: async (name) => (await front.ask(`GET /products/${name}`)).data.quantity,
     held: async () => (await front.ask('GET /cache', keyed)).data.held,
   };
@@ -107,9 +120,13 @@ it('a purchase and a restocking invalidate the cached toy and the cached list', 
   const listed = async () => (await front.ask('GET /products')).data.find(({ name }) => name === 'Uno');
   await expectHeldAfter(store, ['Uno'], ['Uno']);
   expect(await listed()).toMatchObject({ quantity: 100 });
+  // This front end receives no invalidations, so it must not use its cache.
+  const unsubscribed = await store.startFront({ CLUSTER_KEY: 'a-key-that-the-catalog-refuses' });
+  await unsubscribed.ask('GET /products/Uno');
 
   expect(await front.ask('POST /orders/Uno/5')).toMatchObject({ data: { order_number: 0 } });
   expect([await stockOf('Uno'), (await listed()).quantity]).toEqual([95, 95]);
+  expect(await unsubscribed.ask('GET /products/Uno')).toMatchObject({ data: { quantity: 95 } });
 
   expect(await front.ask('POST /orders/Uno/95')).toMatchObject({ data: { order_number: 1 } });
   await expect.poll(() => stockOf('Uno')).toBe(100);
@@ -170,13 +187,20 @@ it('the highest live id leads, and a restarted replica fetches the orders that i
   expect((await restarted.ask('GET /orders.csv')).text).toMatch(/Lego,1.*Clue,7/s);
 });
 
-it('stock and orders are kept across a restart of every service', async () => {
-  const { front, catalog, replicas, startCatalog, startReplica } = await startStore(1, onDisk());
+it('stock and orders are kept across a restart of their services, and cached toys are not', async () => {
+  const store = await startStore(1, onDisk());
+  const { front, catalog, replicas, startCatalog, startReplica } = store;
+  const hitCount = async () => (await front.ask('GET /cache', keyed)).data.hits;
   await front.ask('POST /orders/Clue/7');
+  await expectHeldAfter(store, ['Fox'], ['Fox']);
+  const hitsBefore = await hitCount();
 
   await Promise.all([catalog.stop(), replicas[0].stop()]);
-  const [newCatalog] = await Promise.all([startCatalog(), startReplica(1)]);
+  skippedMs += cacheLeaseMs;
+  const lookup = front.ask('GET /products/Fox');
+  const [newCatalog] = await Promise.all([startCatalog(), startReplica(1), lookup]);
 
+  expect(await hitCount()).toBe(hitsBefore);
   expect(await newCatalog.ask('GET /products/Clue')).toMatchObject({ data: { quantity: 93 } });
   expect(await front.ask('GET /orders/0')).toMatchObject({ data: { name: 'Clue', quantity: 7 } });
 });
