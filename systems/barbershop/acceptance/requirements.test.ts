@@ -1,10 +1,11 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { newSqlite } from 'holdfast/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { authenUserDeletionActions } from '../authen/deletion.ts';
 import { RecordingChatClient } from '../load/chatter.ts';
 import barbershop from '../system.ts';
-import { accountOf, startManagedShop } from '../testing/managed-shop.ts';
-import { completed, hangMs, walkIn } from '../testing/steps.ts';
+import { accountOf, startManagedShop, visitorAt } from '../testing/managed-shop.ts';
+import { completed, dayMs, hangMs, walkIn } from '../testing/steps.ts';
 import { plainRoutesByAudience } from './testing/access-table.ts';
 import { roleAcceptance } from './testing/roles.ts';
 
@@ -88,6 +89,15 @@ it('nobody signs up as a barber of a managed shop', async () => {
   const { status } = await shop.guest.ask('POST', '/authen/authen/signup', account);
 
   expect(status).toBeOneOf([400, 403]);
+});
+
+it('a refreshed token of the owner cannot invite a barber', async () => {
+  const { token } = await shop.owner.authen.refresh();
+  const phone = visitorAt(shop.gateway, async () => ({ authorization: `Bearer ${token}` }));
+
+  const { body } = await phone.ask('POST', '/authen/invitations', {});
+
+  expect(body).toMatchObject({ code: 'fresh_session_required' });
 });
 
 describe('a taken time', () => {
@@ -177,6 +187,41 @@ describe('the deletion of a user', () => {
     expect(await recordsOf(customer)).toEqual(none);
     expect((await stepsInChatOf(customer)).sort()).toEqual(['erase-chats done', 'hide-chats done']);
   });
+
+  it('is shown to the user during its grace period, until it is cancelled', async () => {
+    const { id, ask, authen } = await shop.newUser();
+
+    const { body } = await ask('DELETE', `/accounts/${id}?mode=saga&grace_s=600`);
+    await shop.app.runSagas(hangMs);
+    expect(await authen.deletions()).toMatchObject([{ transaction_id: body.transaction_id }]);
+
+    await shop.owner.ask('POST', `/transactions/${body.transaction_id}/cancel`);
+    await shop.app.runSagas(hangMs);
+    expect(await authen.deletions()).toEqual([]);
+  });
+
+  it('reaches booking by an event, if authen alone was asked', async () => {
+    const { customer } = await newPair();
+
+    await shop.owner.authen.remove({ id: `${customer.id}` });
+
+    await expect.poll(() => recordsOf(customer), { interval: 10 }).toEqual(none);
+  });
+
+  it('is refused for the last owner', async () => {
+    const { body } = await shop.owner.ask('DELETE', `/accounts/${shop.owner.id}`);
+
+    expect(body.detail).toContain('last owner');
+  });
+
+  it('is refused if a gateway in a lab starts it without a token', async () => {
+    const { id } = await shop.newUser();
+    const { prepare } = authenUserDeletionActions()['delete-account'];
+
+    const prepared = prepare({ tx: shop.app.database('authen'), input: { userId: id } });
+
+    await expect(prepared).rejects.toMatchObject({ code: 'permission_denied' });
+  });
 });
 
 it("the ETL loads a barber's visits and messages into the warehouse", async () => {
@@ -191,6 +236,33 @@ it("the ETL loads a barber's visits and messages into the warehouse", async () =
 
   const { body } = await barber.ask('GET', `/analytics/barbers/${barber.id}`);
   expect(body).toMatchObject({ messages_sent: 1, completed: 1, revenue: 20.1 });
+});
+
+it("the ETL's schedule loads the warehouse", async () => {
+  const { id } = await shop.newBarber();
+
+  await fetch(`${shop.app.address('analytics')}/_holdfast/jobs/run`, {
+    method: 'POST',
+    headers: { 'x-holdfast-key': shop.app.clusterKey },
+    body: JSON.stringify({ name: 'etl' }),
+  });
+
+  const report = () => shop.owner.ask('GET', `/analytics/barbers/${id}`);
+  await expect.poll(report, { interval: 10 }).toMatchObject({ status: 200 });
+});
+
+it('a guest is mailed the booking, a reminder and the cancellation', async () => {
+  const email = 'guest@example.com';
+  const barber = await shop.newBarber();
+
+  const { id } = await barber.enter(walkIn(barber, shop.at('10:00'), { customer: { name: 'Gus', email } }));
+  await shop.mail.next(email, 'Booked');
+
+  await shop.pass(2 * dayMs);
+  expect(shop.mail.unreadBy(email)).toEqual([expect.stringMatching(/^Reminder/)]);
+
+  await barber.cancel({ id: `${id}` });
+  await shop.mail.next(email, 'Cancelled');
 });
 
 describe('access', () => {

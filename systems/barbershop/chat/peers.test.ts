@@ -1,6 +1,10 @@
 import { type DiscoveryView, instanceAt } from 'holdfast/calls';
 import { newSqlite } from 'holdfast/database/testing';
-import { expect, it, onTestFinished } from 'vitest';
+import { createSimulation } from 'holdfast/simulator';
+import { Meter } from 'holdfast/telemetry';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { limits } from './limits.ts';
+import { ChatPeerLinks } from './peers.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 
 it('links to the instances that the registry lists later', async () => {
@@ -23,4 +27,15 @@ it('links to the instances that the registry lists later', async () => {
   await expect
     .poll(() => here.heard.findLast(({ user_ids }) => user_ids)?.user_ids)
     .toEqual([anna.id, ben.id]);
+});
+
+it('polls for new messages while another instance is unreachable', () => {
+  const simulation = createSimulation({ seed: 1 });
+  const context = { host: simulation.host('a'), env: {}, meter: new Meter(), acceptConnections() {} };
+  const rooms = { catchUp: vi.fn() };
+  new ChatPeerLinks({ address: 'a:8210', addresses: ['a:8210', 'b:8210'] }, { rooms }, context);
+
+  simulation.runFor(2.5 * limits.catchUpMs);
+
+  expect(rooms.catchUp).toHaveBeenCalledTimes(2);
 });

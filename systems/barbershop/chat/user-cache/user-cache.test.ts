@@ -28,3 +28,18 @@ it('a user is served from the cache, but not after signing out', async () => {
   expect(await loggedByOverview()).not.toContain(`Using cached data for user#${anna.id}`);
   expect(await chat.connect(0, `${identifier}?ticket=${body.ticket}`).closed).toBe(1008);
 });
+
+it('a user whom one instance has cached is served from the cache at the other', async () => {
+  const carl = await chat.authen.join('carl');
+  let count = 0;
+  /** A shard that responds late counts as a miss, so each try has a new barber. */
+  async function hitsOfTwoOverviews() {
+    const barber = await chat.authen.join(`barber${++count}`, 'employee');
+    await chat.startChat(carl, barber);
+    for (const _ of chat.services) await chat.ask('GET', '/chats/overview', carl.headers);
+    const hit = new RegExp(`Using cached data for user#${barber.id}\\b`);
+    return chat.logged.filter((line) => hit.test(line)).length;
+  }
+
+  await expect.poll(hitsOfTwoOverviews).toBe(2);
+});
