@@ -7,6 +7,9 @@ import { checkCalendar, type ExpectedStarts, playShopDay } from './simulation/sc
 /** Enough messages to trigger the deliberate bug `double-message`. */
 const messageCount = 22;
 const attemptsMax = 100;
+/** A client reconnects after waiting this long for its own message, or for another member's. */
+const ownMessageTimeoutMs = 5_000;
+const otherMessageTimeoutMs = 10_000;
 
 interface User {
   readonly id: number;
@@ -91,15 +94,17 @@ export class ScenarioClient {
       const url = `${this.#gateway}/chat/chat/${identifier}?after=${received.at(-1)?.seq ?? 0}`;
       const chatter = new RecordingChatClient(url, { authorization: `Bearer ${user.token}` });
       const converse = async (): Promise<void> => {
-        await chatter.hears('has joined');
+        await chatter.hears('has joined', ownMessageTimeoutMs);
         for (let index = 0; index < count; index++) {
           const id = `${user.id}-${index}.`;
           if (ids().includes(id)) continue;
           chatter.say(id, id);
-          await chatter.hears(id);
+          await chatter.hears(id, ownMessageTimeoutMs);
         }
-        while (new Set([...ids(), ...chatter.messages.flatMap(({ id }) => id ?? [])]).size < messageCount)
-          await chatter.reaches(Math.max(chatter.lastSeq, received.at(-1)?.seq ?? 0) + 1);
+        while (new Set([...ids(), ...chatter.messages.flatMap(({ id }) => id ?? [])]).size < messageCount) {
+          const nextSeq = Math.max(chatter.lastSeq, received.at(-1)?.seq ?? 0) + 1;
+          await chatter.reaches(nextSeq, otherMessageTimeoutMs);
+        }
       };
       await converse().catch(() => sleep(500));
       chatter.socket.terminate();

@@ -10,7 +10,7 @@ const seeds = Array.from({ length: inject('isFull') ? 10 : 1 }, () => randomInt(
 
 function isRandom(file) {
   const text = fs.readFileSync(path.join(root, file), 'utf8');
-  return text.includes("from 'fast-check'") || text.includes('process.env.SEED');
+  return /from 'fast-check'|process\.env\.SEED|checkOpenApiConformance/.test(text);
 }
 
 it.each(seeds)('the random tests pass with SEED=%i', async (seed) => {

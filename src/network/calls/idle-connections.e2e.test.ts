@@ -1,10 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { runIdleConnectionTest } from './testing/closing-server.ts';
 import { CallsFixture } from './testing/stage.ts';
 
 const stage = new CallsFixture();
-const seed = seedOf(import.meta.url);
+const seed = Number(process.env.SEED ?? 1);
 
 afterEach(() => stage.clear());
 

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { FrameReader } from './frame-reader.ts';
 import { OutgoingFrameBuffer } from './outbox.ts';
 import { frameHeaderBytes, frameHeaderProblem, linkFrameTypes, magic, readU16, readU32 } from './wire.ts';
 
-const seed = seedOf(import.meta.url);
+const seed = Number(process.env.SEED ?? 1);
 const payloadBytesMax = 1000;
 
 interface Frame {

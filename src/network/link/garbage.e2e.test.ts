@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import type { LinkStream } from './index.ts';
 import { utf8Bytes } from './testing/process.ts';
@@ -12,7 +11,7 @@ import {
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 import { linkFrameTypes } from './wire.ts';
 
-const seed = seedOf(import.meta.url);
+const seed = Number(process.env.SEED ?? 1);
 const open = { clusterKey: undefined };
 
 /** Sets up a process with one link to a well-behaved peer and one to a rogue peer. */

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import type { Disk } from '../../foundation/host/index.ts';
 import { describeFailure, runSeeds } from '../../verification/simulator/index.ts';
 import { journalScenario } from './testing/scenario.ts';
 
-const firstSeed = seedOf(import.meta.url);
-const seeds = process.env.SEED === undefined ? 60 : 1;
+const firstSeed = Number(process.env.SEED ?? 1);
+const seeds = 60;
 
 describe('a journal under random disk faults', () => {
   it('recovers every durable record, and none that was not appended', () => {

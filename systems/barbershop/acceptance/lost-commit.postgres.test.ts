@@ -46,7 +46,7 @@ describe.each([
     const lost = proxy.loseNextCommit('response', meanwhile, 'first');
     sender.say('first', 'a');
     await lost;
-    await Promise.all([sender, receiver].map((each) => each.hears('first', 15_000)));
+    await Promise.all([sender, receiver].map((each) => each.hears('first')));
     sender.say('second', 'b');
     await Promise.all([sender, receiver].map((each) => each.hears('second')));
     for (const { messages } of [sender, receiver]) expect(messages.map(({ id }) => id)).toEqual(['a', 'b']);
@@ -61,7 +61,7 @@ it('a message without an id is reported as unconfirmed, and delivered if it was 
   const lost = proxy.loseNextCommit('response', restart, 'once');
   sender.say('once');
   await lost;
-  await sender.hears('once', 15_000);
+  await sender.hears('once');
   expect(sender.heard).toContainEqual({
     type: 'error',
     detail: expect.stringContaining('did not confirm'),

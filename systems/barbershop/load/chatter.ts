@@ -1,6 +1,9 @@
 import { EventEmitter, once } from 'node:events';
 import { WebSocket } from 'ws';
 
+/** The default timeout of a wait, which only catches a hang. */
+const hangTimeoutMs = 60_000;
+
 export interface ReceivedFrame {
   readonly type: string;
   readonly message?: string;
@@ -53,13 +56,13 @@ export class RecordingChatClient {
   }
 
   /** Resolves once a matching frame has arrived. Rejects if the connection closes first. */
-  async hears(text: string, withinMs = 5_000): Promise<ReceivedFrame> {
+  async hears(text: string, withinMs = hangTimeoutMs): Promise<ReceivedFrame> {
     const find = () => this.heard.find(({ message, detail }) => (message ?? detail)?.includes(text));
     return this.#until(find, `"${text}"`, withinMs);
   }
 
-  async reaches(seq: number): Promise<void> {
-    await this.#until(() => (this.lastSeq >= seq ? true : undefined), `message ${seq}`, 10_000);
+  async reaches(seq: number, withinMs = hangTimeoutMs): Promise<void> {
+    await this.#until(() => (this.lastSeq >= seq ? true : undefined), `message ${seq}`, withinMs);
   }
 
   async #until<T>(find: () => T | undefined, what: string, withinMs: number): Promise<T> {

@@ -4,6 +4,8 @@ import type { RecordingChatClient } from './chatter.ts';
 /** The maximum delay before a reconnect, which doubles after each failure. */
 const reconnectMs = 50;
 const reconnectMsMax = 2_000;
+/** A message is sent again on a new connection if it is not acknowledged in this time. */
+const receiptTimeoutMs = 5_000;
 
 /** Sends a number of messages, retrying each across reconnects until it is acknowledged. */
 export class RetryingChatSender {
@@ -29,7 +31,7 @@ export class RetryingChatSender {
   }
 
   /** Resends `id` until it is acknowledged, and so stored once. Resolves to its position in the chat. */
-  async sayOnce(id: string, timeoutMs?: number): Promise<number> {
+  async sayOnce(id: string, timeoutMs = receiptTimeoutMs): Promise<number> {
     for (;;) {
       const chatter = this.heard.at(-1) as RecordingChatClient;
       await Promise.race([chatter.opened, chatter.closed]);

@@ -15,8 +15,8 @@ import { must } from 'holdfast/std';
 const startMs = 60_000;
 
 /**
- * The shop's gateway gives up an attempt after two seconds, which a busy machine can exceed. A retry then finds
- * that the first attempt took effect. So the timeout outlasts a test, unless the test passes `realTimeouts`.
+ * The shop's gateway gives up an attempt after two seconds, which a busy machine can exceed. A retry then
+ * finds that the first attempt took effect. So the timeout outlasts a test, unless it passes `realTimeouts`.
  */
 const outlastingTimeouts = { TIMEOUT_MS: '300000' };
 export const realTimeouts = { TIMEOUT_MS: '' };

@@ -9,8 +9,16 @@ const { testMs, pollMs } = hangTimeouts;
 /** `vi.waitFor` and `vi.waitUntil` ignore the configuration, and wait this long unless they are told. */
 const waitForDefaultMs = 1_000;
 
-const tests = new Set(['it', 'test', 'describe']);
-const hooks = new Set(['beforeAll', 'beforeEach', 'afterAll', 'afterEach', 'onTestFinished']);
+const tests = new Set(['it', 'test', 'describe', 'suite']);
+const hooks = new Set([
+  'beforeAll',
+  'beforeEach',
+  'afterAll',
+  'afterEach',
+  'aroundAll',
+  'aroundEach',
+  'onTestFinished',
+]);
 
 /** An argument that can set a timeout: either a number, or options with this key. */
 interface TimeoutArgument {
@@ -64,6 +72,7 @@ function namesPromise({ asides }: ParsedSourceFile, line: number): boolean {
 /** Returns the names in a callee: `it` and `each` for `it.each(rows)`. */
 function namesOf(node: AnyNode): string[] {
   if (node.type === 'Identifier') return [node.name];
+  if (node.type === 'Literal') return [String(node.value)];
   if (node.type === 'MemberExpression') return [...namesOf(node.object), ...namesOf(node.property)];
   return node.type === 'CallExpression' ? namesOf(node.callee) : [];
 }
@@ -80,7 +89,7 @@ function timeoutArgumentsOf(call: CallExpression): TimeoutArgument[] {
     const isBodyLast = second?.type === 'ObjectExpression' || third.type.endsWith('FunctionExpression');
     return [{ ...ofTest, node: isBodyLast ? second : third }];
   }
-  if (hooks.has(name)) return [{ ...ofTest, node: second }];
+  if (hooks.has(names.at(-1) ?? '')) return [{ ...ofTest, node: second }];
   if (name === 'vi.setConfig') {
     return ['testTimeout', 'hookTimeout'].map((key) => ({ ...ofTest, node: first, key }));
   }

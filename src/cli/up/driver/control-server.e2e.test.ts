@@ -42,7 +42,6 @@ async function openIdleConnection(): Promise<Socket> {
 const ask = (): Promise<Response> =>
   fetch(`http://127.0.0.1:${started.port}/v1/processes`, {
     headers: { 'x-holdfast-key': 'key' },
-    signal: AbortSignal.timeout(2000),
   });
 
 describe('the control server', () => {

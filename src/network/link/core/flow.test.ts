@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
-import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
 import { StreamFlowControl } from './flow.ts';
 
-const seed = seedOf(import.meta.url);
+const seed = Number(process.env.SEED ?? 1);
 
 describe('StreamFlowControl', () => {
   it('delivers all bytes in order without exceeding the window', () => {

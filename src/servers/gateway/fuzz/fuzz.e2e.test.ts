@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { runGatewayFuzzer } from './testing/fuzz.ts';
 import { RequestFuzzer } from './testing/requests.ts';
 import { ResponseFuzzer } from './testing/responses.ts';
 
-const seed = seedOf(import.meta.url);
+const seed = Number(process.env.SEED ?? 1);
 const count = 300;
 
 it.each([

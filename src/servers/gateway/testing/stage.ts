@@ -83,7 +83,7 @@ export async function connectRawClient(service: RunningService): Promise<RawConn
 export async function waitForTextOnConnection(connection: RawConnection, text: string): Promise<string> {
   while (!connection.unread.includes(text)) {
     if (connection.isEnded) throw new Error(`It ended after: ${JSON.stringify(connection.unread)}`);
-    await once(connection.socket, 'data', { signal: AbortSignal.timeout(10_000) });
+    await once(connection.socket, 'data', { signal: AbortSignal.timeout(60_000) });
   }
   return connection.unread;
 }

@@ -71,6 +71,5 @@ it('loses no detail and no block in any merge', () => {
       for (const text of texts) expect(Object.values(merged).join()).toContain(text);
       expect(merged.is_blocked).toBe(one.is_blocked || other.is_blocked);
     }),
-    { seed: 1 },
   );
 });

@@ -5,9 +5,6 @@ import { ChatInstances } from './chat-instances.ts';
 /** Makes a database refuse writes. Resolves to a function that ends the outage. */
 export type StartDatabaseOutage = (place: TestPlace) => Promise<() => Promise<unknown>>;
 
-/** Long enough for a database call to time out. */
-const patienceMs = 15_000;
-
 const ends: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
   for (const end of ends.splice(0).reverse()) await end();
@@ -54,9 +51,9 @@ export function databaseOutageAcceptance(
 
     // Neither client had to reconnect.
     first.say('not in vain', 'b');
-    await second.hears('not in vain', patienceMs);
+    await second.hears('not in vain');
     second.say('after', 'd');
-    await Promise.all([first, second].map((each) => each.hears('after', patienceMs)));
+    await Promise.all([first, second].map((each) => each.hears('after')));
     expect(first.messages).toEqual(second.messages);
     const { body } = await chat.ask('GET', `/chats/messages?id=${id}`, anna.headers);
     expect((body as { seq: number; text: string }[]).map(({ seq, text }) => [seq, text])).toEqual([

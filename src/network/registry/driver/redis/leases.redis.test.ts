@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { seedOf } from '../../../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../../../foundation/std/index.ts';
 import type { Instance } from '../../../calls/index.ts';
 import { LeasesCore } from '../../core/leases.ts';
@@ -171,7 +170,7 @@ async function ticks(both: Both): Promise<void> {
 
 describe('leases in Redis', () => {
   it('Redis leases make the same decisions as the in-memory core on random histories', async () => {
-    const first = seedOf(import.meta.url);
+    const first = Number(process.env.SEED ?? 1);
     for (let seed = first; seed < first + 3; seed++) {
       await playHistory(seed).catch((error) => {
         throw new Error(`seed ${seed}`, { cause: error });
