@@ -15,7 +15,7 @@ export class CausalGroupFaults {
   }
 
   start(fault: GroupFault | undefined): void {
-    if (fault === 'slow-flushes') this.#slowDownFlushes();
+    if (fault === 'slow-flushes') this.#schedule.slowDownFlushes(this.#replicas);
     if (fault === 'wiped-majority') this.#wipeMajority();
     if (fault === 'changed-configurations') this.#changeConfigurations();
   }
@@ -24,11 +24,6 @@ export class CausalGroupFaults {
   stop(): void {
     this.#schedule.stop();
     for (const { machine } of this.#replicas) if (machine.up) machine.faults.healAll();
-  }
-
-  #slowDownFlushes(): void {
-    for (const replica of this.#replicas) replica.hasSlowDisk = true;
-    this.#schedule.slowDownFlushes(this.#replicas);
   }
 
   #wipeMajority(): void {

@@ -24,6 +24,8 @@ export interface SimulatedCausalReplicaOptions {
   readonly checker: ReplicasChecker;
   readonly open: typeof openCausalStore;
   readonly buffers: CausalStoreOptions['buffers'];
+  /** Whether this run slows the disks down. */
+  readonly hasSlowDisk: boolean;
   /** Called with each write that this disk holds. `before` is the vector before a new local write. */
   readonly onWrite: (
     write: Write,
@@ -37,6 +39,7 @@ export interface SimulatedCausalReplicaOptions {
 export class SimulatedCausalReplica {
   readonly name: string;
   readonly machine: SimulatedHost;
+  readonly hasSlowDisk: boolean;
   /** The members that it is given at its next start. */
   configured: readonly string[];
   readonly #options: SimulatedCausalReplicaOptions;
@@ -46,13 +49,12 @@ export class SimulatedCausalReplica {
   readonly #firstStartMs: number;
   #port = causalReplicaPort;
   startCount = 0;
-  /** Whether this run slows the disk down. */
-  hasSlowDisk = false;
 
   constructor(options: SimulatedCausalReplicaOptions) {
     this.#options = options;
     this.name = options.machine.name;
     this.machine = options.machine;
+    this.hasSlowDisk = options.hasSlowDisk;
     this.configured = options.list;
     this.#firstStartMs = options.simulation.nowMs;
     options.machine.boot((host) => {

@@ -80,6 +80,7 @@ class CausalSubject implements Subject {
         checker: this.#checker,
         open,
         buffers,
+        hasSlowDisk: groupFault === 'slow-flushes',
         onWrite: (write, by, before) => this.#promises.held(write, by, simulation.nowMs, before),
         onCollected: (tombstone) => this.#onCollected(tombstone),
       });
