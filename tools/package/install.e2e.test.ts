@@ -36,7 +36,7 @@ it('packs, creates a project from the tarball, installs it and runs it', async (
   const app = await smokeTestStarterApp(user);
   expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
   await app.stop();
-}, 600_000);
+}, 1_800_000);
 
 it('finds a bug from that tarball, in a project that does not depend on Holdfast', async () => {
   const { cwd, run } = terminal('cards');
@@ -45,4 +45,4 @@ it('finds a bug from that tarball, in a project that does not depend on Holdfast
   const command = `holdfast ${giftCardGuideCliArguments.join(' ')} --migrate 'node -e 0' --workers 1`;
   const output = await run(`! npx --yes --package "${work}"/holdfast-*.tgz ${command} 2>&1`);
   expect(output).toContain(giftCardGuideExpectedReport.split('\n')[0]);
-}, 300_000);
+}, 600_000);

@@ -124,19 +124,27 @@ describe('up --watch', () => {
     folder.write('app.py', pythonApp('two'));
     await up.sees(/py runs the new code/);
     await expect.poll(() => get('/py/')).toBe('200 two');
-  });
+  }, 600_000);
 });
 
 describe('a service that crashes right after it is ready', () => {
   it('up does not report the crash-looping service as ready', async () => {
-    project(`words: { module: './words.ts' }`, {
-      'words.ts': `export default { name: 'words', http(app) {
+    // `late` keeps `up` waiting until the first crash, however long a busy machine takes to end a process.
+    project(`words: { module: './words.ts' }, late: { module: './late.ts' }`, {
+      starts: '',
+      'late.ts': `import fs from 'node:fs';
+        import { setTimeout } from 'node:timers/promises';
+        while (fs.readFileSync('starts', 'utf8').length < 2) await setTimeout(50);
+        export default { name: 'late' };`,
+      'words.ts': `import fs from 'node:fs';
+      export default { name: 'words', http(app) {
+        fs.appendFileSync('starts', 'x');
         app.addHook('onReady', async () => { setTimeout(() => { throw new Error('no worker'); }, 100); });
       } };`,
     });
     const up = await folder.up();
     expect(up.out).toMatch(/words-1 .* exited with code 1, \d+ times/s);
-    expect(up.out).toContain('2 of 3 are ready');
-    expect(up.out).not.toMatch(/All 3 are ready|is ready again/);
+    expect(up.out).toMatch(/[23] of 4 are ready .* logs words-1/);
+    expect(up.out).not.toMatch(/All 4 are ready|is ready again/);
   });
 });

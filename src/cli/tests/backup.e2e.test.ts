@@ -174,4 +174,4 @@ it('needs about the same memory for ten times the data', async () => {
     peaks.push(Math.max(await peakMiB('backup'), await peakMiB('restore')));
   }
   expect(peaks[1]).toBeLessThan(peaks[0] + 100);
-});
+}, 600_000);

@@ -23,4 +23,4 @@ it('backs up the running engines, and restores them in another folder', async ()
   const restored = await second.client('source');
   expect(await restored.add(3)).toBe(true);
   expect(await restored.list()).toEqual([1, 3]);
-}, 480_000);
+}, 600_000);

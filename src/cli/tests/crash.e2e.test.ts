@@ -13,6 +13,15 @@ describe('holdfast up with services that do not get ready', () => {
     const services = `'echo-a': ${service('crash')}, 'echo-b': ${service('')}, 'echo-c': ${service('slow')}`;
     folder = new TestFolder(fixtureConfigText(services));
     const up = folder.start(['up']);
+
+    // The 15 s begin once the CLI and the config are loaded, whereas the printed time includes that.
+    await up.sees(/\| Starting /);
+    const startedMs = performance.now();
+    await up.sees(
+      /3 of 5 are ready after (1[5-9]|[2-9]\d)(\.\d)? s\. See: npx holdfast logs echo-a-1 echo-c-1\n/,
+    );
+    expect(performance.now() - startedMs).toBeLessThan(20_000);
+
     await up.sees(/echo-a-1 exited with code 1\. It is started again until it works/);
     await expect
       .poll(async () => (await folder.row('echo-a-1')).problem)
@@ -27,8 +36,6 @@ describe('holdfast up with services that do not get ready', () => {
       /^echo-a-1 is backing-off: exited with code 1(, 2 times)?: Error: no disk for echo-a-1\.\n$/,
     );
 
-    // The 15 s readiness timeout begins once the CLI and the config are loaded.
-    await up.sees(/3 of 5 are ready after 1[5-9](\.\d)? s\. See: npx holdfast logs echo-a-1 echo-c-1\n/);
     expect(up.out).toMatch(
       /echo-a-1 +(-|\d+) +\d+ +(backing-off|starting) +exited with code 1, \d+ times: Error: no/,
     );

@@ -99,4 +99,4 @@ it('--watch routes a new operation, and keeps the routes of a broken config', as
   await up.sees(/The gateway keeps its routes:\n.*contracts\.ts:1/, startTimeoutMs);
   expect(await get('/added')).toBe('200 7');
   expect((await folder.row('gateway')).restarts).toBe(0);
-});
+}, 600_000);

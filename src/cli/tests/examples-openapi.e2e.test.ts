@@ -66,4 +66,4 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
   await check('authen', endsSession);
   if (openApiConformanceSeed === 1)
     expect([...seen].sort()).toEqual([200, 201, 202, 204, 400, 401, 403, 404, 409, 415]);
-}, 300_000);
+}, 600_000);

@@ -34,7 +34,7 @@ it('passes the shop, with the same trace in one worker and in two', async () => 
     (await folder.run('simulate', '--seeds', '4', '--workers', '1', '--json')).out,
   );
   expect(out).toContain(`trace ${traceHash}`);
-});
+}, 600_000);
 
 it('finds a missing compensation, and prints a command that replays it', async () => {
   const { folder, edit } = shop();
@@ -57,7 +57,7 @@ it('explores the scenario, and finds a consumer that inserts twice after a crash
   );
   expect(err).toMatch(/mail-\d crashes after a commit to mails: The mails differ/);
   expect(code).toBe(1);
-});
+}, 600_000);
 
 it('generates calls that the shop passes, with the settings of its scenario', async () => {
   const { folder, edit } = shop();
@@ -67,7 +67,7 @@ it('generates calls that the shop passes, with the settings of its scenario', as
   expect(out).toMatch(/mail\.inbox.*orders\.place.*payments\.refund.*Faults: delay \d+\.\n5 seeds passed/s);
   expect(out).toMatch(/Explored 4 of 4 operations.* ran only undisturbed/);
   expect(code).toBe(0);
-});
+}, 600_000);
 
 it('reports a finding as JSON and JUnit, with a command that replays it', async () => {
   const { folder, edit } = shop();

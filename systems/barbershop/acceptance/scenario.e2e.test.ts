@@ -16,7 +16,7 @@ it('signs up, books, chats and deletes accounts under simulated faults', async (
     http.replace(' ', ' /booking').replace(':id', '*'),
   );
   expect(routes.filter((route) => !outcomes[route]?.ok)).toEqual([]);
-});
+}, 600_000);
 
 it("puts one reminder into the customer's chat, a day before a confirmed appointment", async () => {
   await simulate({

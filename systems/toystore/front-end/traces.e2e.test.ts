@@ -10,12 +10,13 @@ afterEach(async () => {
   sink.stop();
 });
 
-async function start(): Promise<FrontEndFixture> {
+async function start(env = {}): Promise<FrontEndFixture> {
   sink = await OtlpSink.start();
   store = await FrontEndFixture.start({
     OTEL_EXPORTER_OTLP_ENDPOINT: sink.url,
     OTEL_TRACES_SAMPLER: 'always_on',
     OTEL_METRIC_EXPORT_INTERVAL: '200',
+    ...env,
   });
   await expect.poll(async () => (await buy())?.status).toBe(200);
   return store;
@@ -24,7 +25,8 @@ async function start(): Promise<FrontEndFixture> {
 const buy = () => store?.frontEnd.ask('POST', '/orders', { name: 'Tux', quantity: 1 });
 
 it("an order's trace shows the replica tried before the leader", async () => {
-  const { orders } = await start();
+  // A late response to a poll would name the old leader, and send the order there once more.
+  const { orders } = await start({ LEADER_CHECK_MS: '60000' });
   orders.successor = 2;
   expect((await buy())?.status).toBe(200);
   const asked = await sink.find(({ spans }) => {

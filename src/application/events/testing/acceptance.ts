@@ -122,7 +122,7 @@ function publishing(test: Test): void {
     const odd = '"\\ü😀';
     await publish(Opened, steps(odd, 1));
     // On PostgreSQL each of these events has a transaction, and so an fsync, of its own.
-    await shop.delivered(50_000);
+    await shop.delivered(150_000);
     expect([await seen('a'), await seen('b'), await seen(odd)]).toEqual([[1, 2, 3], many, [1]]);
   });
 

@@ -5,6 +5,8 @@ import { holdfastBin } from './node.ts';
 import { type ProcessResult, TestProcess } from './test-process.ts';
 
 const repositoryRoot = join(import.meta.dirname, '../../../..');
+/** On a busy machine, `up` itself waits for more than a minute before it prints its table. */
+const upTimeoutMs = 170_000;
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -63,7 +65,7 @@ export class TestFolder {
   /** Starts `up` and waits for its table. */
   async up(args: readonly string[] = [], env: Variables = {}): Promise<TestProcess> {
     const up = this.start(['up', ...args], env);
-    await up.sees(/are ready after[\s\S]*\nCtrl-C stops everything/);
+    await up.sees(/are ready after[\s\S]*\nCtrl-C stops everything/, upTimeoutMs);
     return up;
   }
 

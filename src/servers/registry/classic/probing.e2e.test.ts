@@ -241,10 +241,11 @@ describe('probing', { concurrent: true }, () => {
     on(async (stage) => {
       const services = ['a', 'b', 'c', 'd', 'e'];
       const servers = new Map<string, FakeHealthProbeTarget>();
-      for (const service of services) servers.set(service, await stage.registered(service));
+      // They are probed together if they register together, so none fails twice before all fail once.
+      await Promise.all(services.map(async (name) => servers.set(name, await stage.registered(name))));
       const before = await stage.registry.ask('GET', '/v1/services');
       expect(before.body).not.toHaveProperty('probesHeld');
-      for (const service of services.slice(1)) await servers.get(service)?.die();
+      await Promise.all(services.slice(1).map((service) => servers.get(service)?.die()));
       await vi.waitFor(async () => {
         const { body } = await stage.registry.ask('GET', '/v1/services');
         expect(body.probesHeld).toEqual({ failing: 4, total: 5, remainingMs: expect.any(Number) });

@@ -12,6 +12,9 @@ interface Row extends Omit<TypedColumn, 'type'> {
   readonly labels: string[];
 }
 
+/** A busy server can exceed the default when it creates a database, or reads the catalog. */
+const statementTimeoutMs = 60_000;
+
 const columnsSql = `WITH RECURSIVE bases (oid, base) AS (
     SELECT oid, oid FROM pg_type WHERE typtype != 'd'
     UNION ALL SELECT t.oid, b.base FROM pg_type t JOIN bases b ON t.typbasetype = b.oid)
@@ -56,7 +59,7 @@ export async function introspectPostgresColumns(
   url: string,
 ): Promise<TypedColumn[]> {
   const name = `holdfast_types_${host.random.u32()}_${host.random.u32()}`;
-  const server = await openDatabase({ url }, { host, statementTimeoutMs: 60_000 });
+  const server = await openDatabase({ url }, { host, statementTimeoutMs });
   try {
     await sql`CREATE DATABASE ${sql.id(name)} TEMPLATE template0`
       .execute(server)
@@ -67,7 +70,7 @@ export async function introspectPostgresColumns(
       });
 
     const place = { url: withDatabase(url, name) };
-    const database = await openDatabase(place, { host, schema: { owner, migrations } });
+    const database = await openDatabase(place, { host, statementTimeoutMs, schema: { owner, migrations } });
     const { rows } = await sql
       .raw<Row>(columnsSql)
       .execute(database)
