@@ -1,8 +1,10 @@
 import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
+import { HoldfastError, ignore } from '../../foundation/std/index.ts';
+import { Links } from '../../network/link/index.ts';
 import { variable } from '../service/index.ts';
 import { defineApi, implement } from './index.ts';
 import { startServices, type TestServices } from './testing/index.ts';
@@ -114,6 +116,24 @@ describe('an operation', () => {
     expect((await curl('/rpc/flaky', { method: 'POST' })).status).toBe(401);
     const headers = { 'x-holdfast-key': shop.clusterKey };
     expect(await curl('/rpc/flaky', { method: 'POST', headers })).toEqual({ status: 200, body: 'fine' });
+  });
+
+  it('refuses a link from a caller without the cluster key', async () => {
+    const events: string[] = [];
+    const links = new Links({
+      host: steadyHost(),
+      address: 'caller:1',
+      session: 'first',
+      listener: { up: ignore, down: ignore, message: ignore },
+      observe: ({ type }) => events.push(type),
+    });
+    onTestFinished(() => new Promise<void>((done) => links.close(done)));
+
+    links.connect(new URL(shop.address('stock')).host);
+
+    const outcome = () => events.find((type) => type === 'up' || type === 'refused');
+    await expect.poll(outcome, { interval: 5 }).toBeDefined();
+    expect(outcome()).toBe('refused');
   });
 
   it('an operation gets a user only from a caller with the cluster key', async () => {

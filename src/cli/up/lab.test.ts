@@ -1,7 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { admitsLabClients, isLabMode } from '../../application/service/index.ts';
+import { runUpCommand } from '../commands/up.ts';
 import { checkLabTopology, labVariables } from './lab.ts';
 
 it.each([
@@ -11,6 +14,20 @@ it.each([
 ])('--lab refuses a topology with %j', (settings, message) => {
   const processes = [{ role: 'service' }, { role: 'gateway' }];
   expect(() => checkLabTopology({ processes, ...settings })).toThrow(message);
+});
+
+it('up --lab starts no process of a production topology', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-lab-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const configFile = join(folder, 'holdfast.config.mjs');
+  const config = { production: true, services: { shop: { module: './holdfast.config.mjs' } } };
+  writeFileSync(configFile, `export default ${JSON.stringify(config)};`);
+  // A later check refuses this variable, so nothing starts even if the test fails.
+  const environment = { HOLDFAST_FAULTS: 'on' };
+
+  const started = runUpCommand({ args: [], options: { lab: true }, configFile, folder, environment });
+
+  await expect(started).rejects.toThrow('A production topology refuses --lab');
 });
 
 it('AUTH=lab alone opens no internal route', () => {

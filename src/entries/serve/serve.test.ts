@@ -1,12 +1,20 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { request } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createClient } from '@connectrpc/connect';
 import express from 'express';
 import { fastify } from 'fastify';
 import { expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
 import { defineJob } from '../../application/jobs/index.ts';
 import { defineService } from '../../application/service/index.ts';
 import { Health } from '../../network/grpc/index.ts';
+import { hostedServicesPath, localServeSocketPath } from '../../operations/control/index.ts';
+import { listDataClaims } from '../../storage/data-folder/index.ts';
 import { listening, serveForTest } from './testing/embedded.ts';
 
 const Name = z.object({ name: z.string() });
@@ -98,6 +106,34 @@ it('is a whole server by itself, and responds 503 once it has stopped', async ()
 
   await holdfast.stop();
   expect((await fetch(`${url}/ready`)).status).toBe(503);
+});
+
+it("admits an operator only with the cluster key, or with the token in its data folder's claim", async () => {
+  const dataFolder = mkdtempSync(join(tmpdir(), 'holdfast-serve-'));
+  onTestFinished(() => rmSync(dataFolder, { recursive: true }));
+  const { listener, upgrade } = await serveForTest([greeter], { dataFolder });
+  const servicesUrl = (await listening(listener, upgrade)) + hostedServicesPath;
+
+  expect.soft((await fetch(servicesUrl)).status).toBe(401);
+  const tunnel = new WebSocket(`${servicesUrl}/greeter?caller=friend`);
+  onTestFinished(() => tunnel.terminate());
+  await expect.soft(once(tunnel, 'open')).rejects.toThrow('401');
+
+  const [{ operatorAddress }] = listDataClaims(dataFolder);
+  const [, socketName, token] = operatorAddress.split(':');
+  async function statusOf(method, path, key) {
+    const socketPath = localServeSocketPath(socketName);
+    const sent = request({ socketPath, method, path, headers: { 'x-holdfast-key': key }, agent: false });
+    const [{ statusCode, socket }] = await once(sent.end(), method === 'CONNECT' ? 'connect' : 'response');
+    socket.destroy();
+    return statusCode;
+  }
+
+  expect([
+    await statusOf('GET', '/status', token),
+    await statusOf('GET', '/status', 'wrong'),
+    await statusOf('CONNECT', 'greeter', 'wrong'),
+  ]).toEqual([200, 401, 401]);
 });
 
 it('runs a job that the other server enqueues, and gives it typed clients', async () => {

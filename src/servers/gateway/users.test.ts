@@ -14,13 +14,19 @@ import {
 } from '../../network/identity/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from './config/index.ts';
-import { gatewayService } from './service.ts';
+import { gatewayService, type RevocationStore } from './service.ts';
 import { addCleanup, startHttpUpstream } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
+interface ServeOptions {
+  readonly env?: Record<string, string>;
+  readonly config?: object;
+  readonly revocations?: RevocationStore;
+}
+
 /** Starts a gateway that trusts the tokens of `authen`. Its services echo the request headers. */
-async function serve(options: { readonly env?: Record<string, string>; readonly config?: object } = {}) {
+async function serve(options: ServeOptions = {}) {
   const keys = new KeySet([await createSigningKey()]);
   const issuer = new TokenIssuer('authen', keys, host.clock);
   const { port } = await startHttpUpstream(({ url, headers }, response) => {
@@ -38,7 +44,7 @@ async function serve(options: { readonly env?: Record<string, string>; readonly 
   };
   const address = `http://127.0.0.1:${port}`;
   const definition = {
-    ...gatewayService(fixedConfigSource(config)),
+    ...gatewayService(fixedConfigSource(config), { revocations: options.revocations }),
     addresses: () => ({ authen: address, shop: address }),
   };
   const service = await startService(definition, {
@@ -121,6 +127,30 @@ describe('client identity', () => {
     expect((await ask(service, '/shop/x', bearer(issued))).status).toBe(401);
     expect((await ask(service, '/shop/x', bearer(await issue()))).status).toBe(200);
     expect((await revoke('secret', '?until_ms=soon')).status).toBe(400);
+  });
+
+  it('applies the revocations of its store, and adds its own', async () => {
+    const added: string[] = [];
+    const revocations: RevocationStore = {
+      follow: async (apply) => apply('7', host.clock.wallMs() + 3_600_000),
+      add: async (user) => void added.push(user),
+    };
+    const { service, issue } = await serve({ revocations });
+
+    await fetch(`${service.address}/_holdfast/revocations/8`, { method: 'POST' });
+
+    const { status } = await ask(service, '/shop/x', bearer(await issue('7')));
+    expect({ status, added }).toEqual({ status: 401, added: ['8'] });
+  });
+
+  it("refuses a user's token on its own internal routes", async () => {
+    const { service, issue } = await serve({ env: { CLUSTER_KEY: 'secret' } });
+    const headers = bearer(await issue());
+
+    for (const path of ['/_holdfast/gateway', '/_holdfast/transactions', '/metrics']) {
+      const response = await fetch(service.address + path, { headers });
+      expect.soft(response.status, path).toBe(401);
+    }
   });
 
   it.each([

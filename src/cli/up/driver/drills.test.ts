@@ -19,6 +19,7 @@ it('a drill that has ended can inject no more faults', async () => {
   await client.stop();
 
   await expect(client.impose({})).rejects.toThrow('No drill is running');
+  await expect(client.act({ action: 'kill', names: ['shop-1'] })).rejects.toThrow('No drill is running');
 
   expect(done).toEqual(['revive', 'impose {}']);
 });

@@ -24,6 +24,16 @@ describe('a replicated log', () => {
     });
   });
 
+  it('sends no entry to a replica with another cluster key', () => {
+    const cluster = RaftTestCluster.ready(3, { log: { clusterKey: 'the-key' } });
+    cluster.restartWith('n1', { clusterKey: 'another-key' });
+
+    cluster.propose('n3', 'x');
+    cluster.simulation.runFor(3_000);
+
+    expect([cluster.texts('n1'), cluster.texts('n2')]).toEqual([[], ['x']]);
+  });
+
   it('elects a new leader after a crash and keeps all acknowledged commands', () => {
     const cluster = RaftTestCluster.ready(3);
     cluster.propose('n3', 'x');
