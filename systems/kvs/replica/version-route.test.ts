@@ -20,6 +20,7 @@ it('the version route returns the winning write of a key and requires the cluste
     expect((await fetch(url)).status).toBe(401);
     return (await fetch(url, { headers: { 'x-holdfast-key': 'k3y' } })).json();
   };
+  expect((await fetch(`${service.address}/_holdfast/vector`)).status).toBe(401);
   expect(await versionOf()).toEqual({ version: null });
   const beforeMs = Date.now();
   await fetch(`${service.address}/kvs/${key}`, { method: 'PUT', body: '{"value":{"a":1}}' });

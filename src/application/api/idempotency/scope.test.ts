@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { defineApi, implement } from '../index.ts';
 import { startServices } from '../testing/index.ts';
@@ -109,4 +109,15 @@ it('names the mistakes in using these options', async () => {
 
   await using app = await startServices([shopWith()]);
   expect(await app.client(Shop).twice()).toContain("once('a') was called twice");
+});
+
+it('replays no response before the database has made it durable', async () => {
+  await using app = await startServices([shopWith()], { env: { LOG_LEVEL: 'silent' } });
+  const headers = { 'idempotency-key': 'the-key-of-this-test-0123456789' };
+  const send = () => app.client(Shop).twice(undefined, { headers });
+  await send();
+
+  vi.spyOn(app.database('shop'), 'settled').mockRejectedValue(new Error('The flush has failed.'));
+
+  await expect(send()).rejects.toMatchObject({ code: 'internal' });
 });

@@ -1,4 +1,4 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { manualClock } from '../../../foundation/host/testing/index.ts';
@@ -6,6 +6,7 @@ import { openDatabase } from '../../../storage/database/index.ts';
 import { defineEvent } from '../index.ts';
 import { limits } from '../limits.ts';
 import { migrateEventTables } from '../schema.ts';
+import { EventLog } from './log.ts';
 import { EventProducer } from './producer.ts';
 
 const Sold = defineEvent('shop.sold', z.int());
@@ -36,4 +37,19 @@ it('backs off its polling while idle, and returns to it when this process publis
   await tx.commit().execute();
   await clock.advance(2 * limits.idlePollMs);
   expect((await page).events).toHaveLength(1);
+});
+
+it('adopts no position from another instance before the database has made it durable', async () => {
+  const host = nodeHost({ faultsAllowed: false });
+  const database = await openDatabase({ file: ':memory:' }, { host });
+  onTestFinished(() => database.destroy());
+  await migrateEventTables(database);
+  const log = new EventLog('shop', { database, host });
+  await log.open();
+
+  await database.updateTable('holdfast_event_logs').set({ head: 1 }).execute();
+  vi.spyOn(database, 'settled').mockRejectedValue(new Error('The flush has failed.'));
+
+  await expect(log.refresh()).rejects.toThrow('flush');
+  expect(log.head).toBe(0);
 });
