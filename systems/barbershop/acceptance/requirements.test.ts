@@ -2,9 +2,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { newSqlite } from 'holdfast/testing';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { authenUserDeletionActions } from '../authen/deletion.ts';
+import { openShop } from '../authen/shop.ts';
 import { RecordingChatClient } from '../load/chatter.ts';
 import barbershop from '../system.ts';
-import { accountOf, startManagedShop, visitorAt } from '../testing/managed-shop.ts';
+import { accountOf, startManagedShop, tokenIn, visitorAt } from '../testing/managed-shop.ts';
 import { completed, dayMs, hangMs, walkIn } from '../testing/steps.ts';
 import { plainRoutesByAudience } from './testing/access-table.ts';
 import { roleAcceptance } from './testing/roles.ts';
@@ -44,6 +45,8 @@ const refusalOf = (request) =>
     () => 'accepted',
     ({ reason }) => reason,
   );
+
+const statusOf = async (response) => (await response).status;
 
 /** A new customer, with a chat and an appointment at 10:00 with a new barber. */
 async function newPair() {
@@ -91,13 +94,92 @@ it('nobody signs up as a barber of a managed shop', async () => {
   expect(status).toBeOneOf([400, 403]);
 });
 
-it('a refreshed token of the owner cannot invite a barber', async () => {
+it('a refreshed token of the owner creates no way into the shop', async () => {
   const { token } = await shop.owner.authen.refresh();
   const phone = visitorAt(shop.gateway, async () => ({ authorization: `Bearer ${token}` }));
+  const { id } = shop.owner;
 
-  const { body } = await phone.ask('POST', '/authen/invitations', {});
+  for (const [path, json] of [
+    ['/authen/invitations', {}],
+    ['/authen/authen/email', { email: 'finder@example.com' }],
+    ['/authen/mode', { mode: 'managed', keep_barber_ids: [] }],
+    [`/authen/staff/${id}/return`],
+    [`/authen/users/${id}/password-link`],
+    [`/booking/barbers/${id}/feed`],
+  ]) {
+    const { body } = await phone.ask('POST', path, json);
+    expect.soft(body, path).toMatchObject({ code: 'fresh_session_required' });
+  }
+});
 
-  expect(body).toMatchObject({ code: 'fresh_session_required' });
+it('only an unused invitation that has not expired makes a barber', async () => {
+  const invite = async () => tokenIn(await shop.owner.authen.invite({}));
+  const join = (username, token) =>
+    statusOf(shop.guest.ask('POST', '/authen/links/join', { ...accountOf(username), token }));
+
+  const used = await invite();
+  expect(await join('first', used)).toBeLessThan(300);
+  const expired = await invite();
+  const links = shop.app.database('authen').updateTable('links');
+  await links.set({ expires_at_ms: 0 }).where('token', '=', expired).execute();
+  const ofOtherKind = tokenIn(await shop.owner.authen.passwordLink({ id: shop.owner.id }));
+
+  expect({
+    used: await join('second', used),
+    expired: await join('third', expired),
+    ofOtherKind: await join('fourth', ofOtherKind),
+  }).toEqual({ used: 404, expired: 404, ofOtherKind: 404 });
+});
+
+it('a link that confirms an address works only for the account that asked for it', async () => {
+  const email = 'asked@example.com';
+  const user = await shop.newUser();
+  await user.authen.setEmail({ email });
+  const { access } = await shop.mail.next(email, 'Confirm your email');
+
+  await expect(shop.owner.authen.verifyEmail(access)).rejects.toThrow('another account');
+});
+
+it('an ended session is refused although the gateway has not received its revocation', async () => {
+  const { id, ask } = await shop.newUser();
+
+  await shop.app.database('authen').updateTable('users').set({ session: 1 }).where('id', '=', id).execute();
+
+  expect({
+    appointments: await statusOf(ask('GET', '/booking/appointments')),
+    deletion: await statusOf(ask('DELETE', `/accounts/${id}`)),
+  }).toEqual({ appointments: 401, deletion: 403 });
+});
+
+it('the coordinator of deletions believes only the gateway', async () => {
+  const routing = Buffer.from('{}').toString('base64url');
+  const headers = { 'x-holdfast-transaction': `not-the-secret ${routing}` };
+
+  const response = await fetch(`${shop.app.address('gateway-coordinator')}/accounts/0`, { headers });
+
+  expect(response.status).toBe(403);
+});
+
+it('a managed shop does not start in a lab', async () => {
+  await expect(openShop(shop.app.database('authen'), 'open', true)).rejects.toThrow('lab');
+});
+
+it("a guest's booking is made once, is held, and needs the mailed code or link", async () => {
+  const barber = await shop.newBarber();
+  const guest = { name: 'Gus', email: 'code@example.com' };
+  const order = { employee_id: barber.id, service_ids: [1], starts_at: shop.at('10:00') };
+  const request = { ...order, guest, request_id: 'the request of this browser' };
+  const { id } = await shop.guest.reserve(request);
+  const { code, access } = await shop.mail.next(guest.email, 'Please confirm');
+  const wrongCode = code === '000000' ? '000001' : '000000';
+
+  expect({
+    repeated: (await shop.guest.ask('POST', '/booking/visits', request)).body.id,
+    byAnother: await refusalOf(barber.enter(walkIn(barber, order.starts_at))),
+    wrongLink: await refusalOf(shop.guest.visit({ id, token: 'x'.repeat(access.token.length) })),
+    wrongCode: await statusOf(shop.guest.ask('POST', '/booking/visits/code', { request, code: wrongCode })),
+  }).toEqual({ repeated: id, byAnother: 'taken', wrongLink: 'not_found', wrongCode: 400 });
+  expect(await shop.guest.acceptByCode({ request, code })).toMatchObject({ state: 'confirmed' });
 });
 
 describe('a taken time', () => {
@@ -123,6 +205,24 @@ describe('a taken time', () => {
       rescheduled: await refusalOf(other.reschedule({ id, ...slot })),
       longer: await refusalOf(barber.amend({ id, minutes: 90 })),
     }).toEqual({ entered: 'taken', moved: 'taken', rescheduled: 'taken', longer: 'taken' });
+  });
+
+  it('includes the clean-up, and is refused to a series, as is blocked time', async () => {
+    const barber = await shop.newBarber();
+    const enter = (time, days) => barber.enter(walkIn(barber, shop.at(time, days)));
+    const { id } = await enter('10:00', 3);
+    await enter('10:00', 10);
+    await barber.addBlock({
+      employee_id: barber.id,
+      starts_at: shop.at('12:00'),
+      ends_at: shop.at('13:00'),
+    });
+
+    expect({
+      cleanUp: await refusalOf(enter('10:30', 3)),
+      series: await refusalOf(barber.bookSeries({ id, every_weeks: 1, count: 1 })),
+      blocked: await refusalOf(enter('12:00', 3)),
+    }).toEqual({ cleanUp: 'taken', series: 'wrong_state', blocked: 'closed' });
   });
 });
 
@@ -188,16 +288,24 @@ describe('the deletion of a user', () => {
     expect((await stepsInChatOf(customer)).sort()).toEqual(['erase-chats done', 'hide-chats done']);
   });
 
-  it('is shown to the user during its grace period, until it is cancelled', async () => {
-    const { id, ask, authen } = await shop.newUser();
+  it('is shown to the user during its grace period, and leaves no trace if it is cancelled', async () => {
+    const { customer, slot } = await newPair();
+    const { id, ask, authen } = customer;
+    const laterSlot = { ...slot, starts_at: shop.at('12:00') };
+    const useShop = async () => ({
+      chatCount: (await ask('GET', '/chat/chats/list/my')).body.length,
+      isBooked: (await statusOf(ask('POST', '/booking/appointments', laterSlot))) === 201,
+    });
 
     const { body } = await ask('DELETE', `/accounts/${id}?mode=saga&grace_s=600`);
     await shop.app.runSagas(hangMs);
     expect(await authen.deletions()).toMatchObject([{ transaction_id: body.transaction_id }]);
+    expect(await useShop()).toEqual({ chatCount: 0, isBooked: false });
 
     await shop.owner.ask('POST', `/transactions/${body.transaction_id}/cancel`);
     await shop.app.runSagas(hangMs);
     expect(await authen.deletions()).toEqual([]);
+    expect(await useShop()).toEqual({ chatCount: 1, isBooked: true });
   });
 
   it('reaches booking by an event, if authen alone was asked', async () => {

@@ -19,7 +19,9 @@ let authen: AuthenInstances;
 
 beforeAll(async () => {
   place = await newSqlite();
-  authen = await AuthenInstances.start(place, { env: { SLEEP_DURATION_S: '0.05' } });
+  authen = await AuthenInstances.start(place, {
+    env: { SLEEP_DURATION_S: '0.05', PASSWORD_MEMORY_KIB: '8' },
+  });
 });
 afterAll(() => authen?.stop());
 
@@ -89,10 +91,48 @@ describe('a token', () => {
   });
 });
 
+describe('a way into an account', () => {
+  const statusOf = async (path: string, request: object) =>
+    (await authen.ask('POST', path, request)).status;
+  const tokenIn = ({ body }) => new URL(body.url).hash.slice(1);
+
+  it('a password link works once, and ends the sessions and the remembered devices', async () => {
+    const owner = await authen.joinAsAdmin('ida');
+    const { id, headers } = await authen.join('jon');
+    const remembered = await authen.ask('POST', '/authen/device', { headers });
+    const [cookie] = remembered.headers.get('set-cookie').split(';');
+    const resume = () => statusOf('/authen/device/token', { headers: { cookie } });
+    const token = tokenIn(await authen.ask('POST', `/users/${id}/password-link`, owner));
+    const reset = () => statusOf('/links/password', { body: { token, password: 'a long secret' } });
+    expect([await resume(), await reset()]).toEqual([200, 200]);
+
+    expect({
+      link: await reset(),
+      device: await resume(),
+      session: await statusOf('/authen/refresh', { headers }),
+    }).toEqual({ link: 404, device: 401, session: 401 });
+  });
+
+  it('a barber who has left cannot sign in', async () => {
+    const { id } = await authen.join('kai', 'employee');
+
+    await authen.ask('POST', '/rpc/disableBarber', {
+      body: { id },
+      headers: { 'x-holdfast-key': clusterKey },
+    });
+
+    await expect(authen.signIn('kai')).rejects.toThrow('Invalid credentials.');
+  });
+});
+
 describe('a gateway identity token', () => {
   it('an identity token is accepted only for this audience, unexpired and in a live session', async () => {
     const keys = new KeySet([await createSigningKey()]);
-    const server = createServer((_request, response) => response.end(JSON.stringify(keys.publicKeys)));
+    const requested: string[] = [];
+    const server = createServer(({ url = '' }, response) => {
+      requested.push(url);
+      response.end(JSON.stringify(keys.publicKeys));
+    });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
     const behind = await AuthenInstances.start(await newSqlite(), {
@@ -111,6 +151,7 @@ describe('a gateway identity token', () => {
       expect(await statusFor({ lifetimeMs: -60_000 })).toBe(401);
       await behind.ask('POST', '/authen/signout', { headers: own });
       expect(await statusFor({})).toBe(401);
+      await expect.poll(() => requested.join()).toContain(`/_holdfast/revocations/${id}?`);
     } finally {
       await behind.stop();
       server.close();

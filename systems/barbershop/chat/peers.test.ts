@@ -39,3 +39,28 @@ it('polls for new messages while another instance is unreachable', () => {
 
   expect(rooms.catchUp).toHaveBeenCalledTimes(2);
 });
+
+it('links only to the instances that have its cluster key', () => {
+  const simulation = createSimulation({ seed: 1 });
+  const clusterKeys = { a: 'the-key', b: 'the-key', c: 'another-key' };
+  const addresses = Object.keys(clusterKeys).map((name) => `${name}:8210`);
+  const linked = new Set();
+  const targets = { rooms: { catchUp() {} }, presence: { up: ({ address }) => linked.add(address) } };
+
+  for (const [name, clusterKey] of Object.entries(clusterKeys)) {
+    const host = simulation.host(name);
+    const acceptConnections = (_magic, accept) =>
+      host.network.listen({ host: name, port: 8210 }, accept, () => {});
+    const context = {
+      host,
+      env: { clusterKey },
+      meter: new Meter(),
+      log: { warn() {} },
+      acceptConnections,
+    };
+    new ChatPeerLinks({ address: `${name}:8210`, addresses }, targets, context);
+  }
+  simulation.runFor(2_000);
+
+  expect(linked).toEqual(new Set(['a:8210', 'b:8210']));
+});
