@@ -11,7 +11,7 @@ describe('timeouts', () => {
     ["it.each([1])('a', { timeout: 2 * 30_000 }, body);", 180_000],
     ["const slowly = { timeout: 5_000 }; describe('a', slowly, () => {});", 180_000],
     ["it('a', body, importedMs);", 180_000],
-    ["suite('a', { 'timeout': 5_000 }, body);", 180_000],
+    ["describe('a', { 'timeout': 5_000 }, body);", 180_000],
     ['beforeAll(start, 60_000);', 180_000],
     ['it.beforeEach(start, 60_000);', 180_000],
     ['aroundEach(wrap, 60_000);', 180_000],

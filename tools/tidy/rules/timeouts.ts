@@ -9,7 +9,7 @@ const { testMs, pollMs } = hangTimeouts;
 /** `vi.waitFor` and `vi.waitUntil` ignore the configuration, and wait this long unless they are told. */
 const waitForDefaultMs = 1_000;
 
-const tests = new Set(['it', 'test', 'describe', 'suite']);
+const tests = new Set(['it', 'test', 'describe']);
 const hooks = new Set([
   'beforeAll',
   'beforeEach',
