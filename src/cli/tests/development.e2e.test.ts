@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder, watchTimeoutMs } from '../testing/harness.ts';
+import { TestFolder, watchTimeoutMs } from '../testing/harness.ts';
 
 const api = import.meta.resolve('holdfast/api');
 const contracts = (more = '') => `
@@ -93,10 +93,10 @@ it('--watch routes a new operation, and keeps the routes of a broken config', as
   expect(await get('/added')).toMatch(/^404/);
   folder.write('front.ts', front('added: () => 7'));
   folder.write('contracts.ts', contracts("added: { http: 'GET /added', output }"));
-  await up.sees(/The gateway gets the new routes/, startTimeoutMs);
+  await up.sees(/The gateway gets the new routes/, watchTimeoutMs);
   await expect.poll(() => get('/added')).toBe('200 7');
   folder.write('contracts.ts', 'export const = ;');
-  await up.sees(/The gateway keeps its routes:\n.*contracts\.ts:1/, startTimeoutMs);
+  await up.sees(/The gateway keeps its routes:\n.*contracts\.ts:1/, watchTimeoutMs);
   expect(await get('/added')).toBe('200 7');
   expect((await folder.row('gateway')).restarts).toBe(0);
 }, 600_000);
