@@ -50,6 +50,7 @@ class CausalSubject implements Subject {
   readonly #replicas: SimulatedCausalReplica[];
   readonly #sessions: readonly CausalClientSession[];
   readonly #promises = new DurabilityCheck(() => this.#hasJoins);
+  readonly #collected: Write[] = [];
   readonly #convergence: ConvergenceCheck;
   readonly #groupFaults: CausalGroupFaults;
   readonly #operator: CausalOperator;
@@ -100,6 +101,7 @@ class CausalSubject implements Subject {
           onBreach: (what) => this.#fail(what),
           onToken: (before, after) => this.#onToken(before, after),
           freshKeys,
+          collected: this.#collected,
           nextValue: () => `v${++this.#values}`,
         }),
     );
@@ -173,8 +175,9 @@ class CausalSubject implements Subject {
     }
   }
 
-  /** Between members, a collected delete beats every earlier write, whether it has seen that or not. */
   #onCollected(tombstone: Write): void {
+    this.#collected.push(tombstone);
+    // Between members, a collected delete beats every earlier write, whether it has seen that or not.
     if (!this.#hasJoins) this.#checker.forgotten({ ...tombstone, version: versionOf(tombstone) });
   }
 

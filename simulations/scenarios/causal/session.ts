@@ -1,4 +1,4 @@
-import type { StoreResult } from 'holdfast/causal-store';
+import type { StoreResult, Write } from 'holdfast/causal-store';
 import type { CausalHistory } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
 import { AvailabilityCheck } from './availability-check.ts';
@@ -25,6 +25,8 @@ export interface CausalClientSessionOptions {
   readonly nextValue: () => string;
   /** The keys that were new when a client wrote them. All sessions add to this list. */
   readonly freshKeys: string[];
+  /** The tombstones that any replica has collected so far. */
+  readonly collected: readonly Write[];
 }
 
 type Operation =
@@ -45,6 +47,8 @@ export class CausalClientSession {
   readonly #label: string;
   #generation = 0;
   #token = '';
+  /** The deletes that this client has seen only after their collection, so that its token lacks them. */
+  readonly #unnamedDeletes = new Set<Write>();
   #refusals = 0;
   #replica: SimulatedCausalReplica;
   #isOver = false;
@@ -113,6 +117,7 @@ export class CausalClientSession {
       const done = (result: StoreResult): void => {
         const atMs = simulation.nowMs;
         tell(result);
+        if (!isSettled) this.#allowForCollectedDeletes(operation.key, result, replica);
         simulation.after(simulation.prng.fraction() * 2, () => settle(result, atMs));
       };
       const ask = { ...operation, token: this.#token };
@@ -120,6 +125,27 @@ export class CausalClientSession {
       else if (ask.kind === 'delete') answering.delete(ask, done);
       else answering.get(ask, done);
     });
+  }
+
+  /**
+   * The stated limit: a replica that lacks such a delete was no member at its collection, or was set back.
+   * It may still return the value, so the history continues as another session there, with the same token.
+   */
+  #allowForCollectedDeletes(key: string, result: StoreResult, { store }: SimulatedCausalReplica): void {
+    if (store === undefined) return;
+    const { state } = store.replica.ledger;
+    const deletes = this.#options.collected.filter((tombstone) => tombstone.key === key);
+
+    if (result.kind === 'absent' && state.table.get(key) === undefined) {
+      for (const tombstone of deletes) if (state.covers(tombstone)) this.#unnamedDeletes.add(tombstone);
+    }
+
+    const isMissed = (tombstone: Write): boolean =>
+      this.#unnamedDeletes.has(tombstone) && !state.covers(tombstone);
+    if (result.kind === 'found' && deletes.some(isMissed)) {
+      this.#generation++;
+      this.#unnamedDeletes.clear();
+    }
   }
 
   #choose(): Operation {
@@ -195,5 +221,6 @@ export class CausalClientSession {
     this.#generation++;
     this.#refusals = 0;
     this.#token = '';
+    this.#unnamedDeletes.clear();
   }
 }
