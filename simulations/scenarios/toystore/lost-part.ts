@@ -5,6 +5,8 @@ import type { SimulatedFrontEnd } from './front-end.ts';
 import type { SimulatedOrderReplica } from './replica.ts';
 
 const shopMs = 60_000;
+/** By then no request of the run is still under way. */
+const quietMs = 15_000;
 
 export interface StoreParts {
   readonly catalog: SimulatedHost;
@@ -22,6 +24,9 @@ export function checkLossIsReported(simulation: Simulation, parts: StoreParts): 
   if (must(replicas[0], 'a replica').book.orders.length === 0) return undefined;
 
   const isCatalogLost = simulation.prng.chance(0.5);
+  // The store compares totals, so a late reservation at the empty catalog could outweigh what was lost.
+  simulation.runFor(quietMs);
+
   const members = replicas.map(memberOf);
   for (const replica of replicas) replica.configured = members;
   for (const machine of isCatalogLost ? [catalog] : replicas.map((replica) => replica.machine)) {
