@@ -32,7 +32,7 @@ export interface SimulatedCausalReplicaOptions {
     by: SimulatedCausalReplica,
     before?: ReadonlyMap<string, number>,
   ) => void;
-  readonly onCollected: (tombstone: Write) => void;
+  readonly onCollected: (tombstone: Write, members: readonly string[]) => void;
 }
 
 /** One replica of the store on its machine, across all its incarnations. */
@@ -114,6 +114,12 @@ export class SimulatedCausalReplica {
     this.machine.restart();
   }
 
+  /** While the journal is replayed, the configured members stand in for the stored ones. */
+  get #memberAddresses(): readonly string[] {
+    const members = this.store?.replica.ledger.state.members.present();
+    return members?.map(({ address }) => address) ?? this.configured;
+  }
+
   get #origin(): string | undefined {
     return this.store?.replica.ledger.own.origin;
   }
@@ -166,7 +172,7 @@ export class SimulatedCausalReplica {
             const { origin, sequence, dependencies } = record;
             checker.applying(name, { origin, sequence, dependencies, content: contentOf(record) }, state);
           },
-          collected: onCollected,
+          collected: (tombstone) => onCollected(tombstone, this.#memberAddresses),
         },
       },
       (opened) => {

@@ -11,7 +11,7 @@ import { type CausalStoreMutant, loadMutatedCausalStore } from './mutants.ts';
 import { CausalOperator } from './operator.ts';
 import { type CausalScenarioParameters, randomCausalScenarioParameters } from './plan.ts';
 import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
-import { CausalClientSession } from './session.ts';
+import { CausalClientSession, type CollectedDelete } from './session.ts';
 
 /**
  * Replica states are compared once per this many simulation events. Applied records are checked at every
@@ -50,7 +50,7 @@ class CausalSubject implements Subject {
   readonly #replicas: SimulatedCausalReplica[];
   readonly #sessions: readonly CausalClientSession[];
   readonly #promises = new DurabilityCheck(() => this.#hasJoins);
-  readonly #collected: Write[] = [];
+  readonly #collected: CollectedDelete[] = [];
   readonly #convergence: ConvergenceCheck;
   readonly #groupFaults: CausalGroupFaults;
   readonly #operator: CausalOperator;
@@ -83,7 +83,7 @@ class CausalSubject implements Subject {
         buffers,
         hasSlowDisk: groupFault === 'slow-flushes',
         onWrite: (write, by, before) => this.#promises.held(write, by, simulation.nowMs, before),
-        onCollected: (tombstone) => this.#onCollected(tombstone),
+        onCollected: (tombstone, members) => this.#onCollected(tombstone, members),
       });
     this.#replicas = this.#plan.replicas.map((name) => create(name, list));
     this.#operator = new CausalOperator({ simulation, replicas: this.#replicas, create });
@@ -175,8 +175,8 @@ class CausalSubject implements Subject {
     }
   }
 
-  #onCollected(tombstone: Write): void {
-    this.#collected.push(tombstone);
+  #onCollected(tombstone: Write, members: readonly string[]): void {
+    this.#collected.push({ tombstone, members });
     // Between members, a collected delete beats every earlier write, whether it has seen that or not.
     if (!this.#hasJoins) this.#checker.forgotten({ ...tombstone, version: versionOf(tombstone) });
   }

@@ -1,4 +1,4 @@
-import type { StoreResult, Write } from 'holdfast/causal-store';
+import { decodeToken, type StoreResult, type Write } from 'holdfast/causal-store';
 import type { CausalHistory } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
 import { AvailabilityCheck } from './availability-check.ts';
@@ -11,6 +11,12 @@ const patienceMs = 2_000;
 
 /** After this many consecutive refusals a client starts a new session with an empty token. */
 const refusalsMax = 40;
+
+export interface CollectedDelete {
+  readonly tombstone: Write;
+  /** The addresses of the collecting replica's members. */
+  readonly members: readonly string[];
+}
 
 export interface CausalClientSessionOptions {
   readonly simulation: Simulation;
@@ -26,7 +32,7 @@ export interface CausalClientSessionOptions {
   /** The keys that were new when a client wrote them. All sessions add to this list. */
   readonly freshKeys: string[];
   /** The tombstones that any replica has collected so far. */
-  readonly collected: readonly Write[];
+  readonly collected: readonly CollectedDelete[];
 }
 
 type Operation =
@@ -47,8 +53,8 @@ export class CausalClientSession {
   readonly #label: string;
   #generation = 0;
   #token = '';
-  /** The deletes that this client has seen only after their collection, so that its token lacks them. */
-  readonly #unnamedDeletes = new Set<Write>();
+  /** The deletes for which this client got a 404 that added nothing to its token. */
+  readonly #unnamedDeletes = new Set<CollectedDelete>();
   #refusals = 0;
   #replica: SimulatedCausalReplica;
   #isOver = false;
@@ -128,20 +134,23 @@ export class CausalClientSession {
   }
 
   /**
-   * The stated limit: a replica that lacks such a delete was no member at its collection, or was set back.
-   * It may still return the value, so the history continues as another session there, with the same token.
+   * The stated limit: a replica that was no member at the collection of such a delete, or whose disk was set
+   * back, may still return the value. The history then continues as another session, with the same token.
    */
-  #allowForCollectedDeletes(key: string, result: StoreResult, { store }: SimulatedCausalReplica): void {
-    if (store === undefined) return;
-    const { state } = store.replica.ledger;
-    const deletes = this.#options.collected.filter((tombstone) => tombstone.key === key);
+  #allowForCollectedDeletes(key: string, result: StoreResult, replica: SimulatedCausalReplica): void {
+    const state = replica.store?.replica.ledger.state;
+    const dots = decodeToken(this.#token, 0);
+    if (state === undefined || dots === 'unknown' || !state.coversAll(dots)) return;
+    const deletes = this.#options.collected.filter(({ tombstone }) => tombstone.key === key);
 
     if (result.kind === 'absent' && state.table.get(key) === undefined) {
-      for (const tombstone of deletes) if (state.covers(tombstone)) this.#unnamedDeletes.add(tombstone);
+      for (const each of deletes) if (state.covers(each.tombstone)) this.#unnamedDeletes.add(each);
     }
 
-    const isMissed = (tombstone: Write): boolean =>
-      this.#unnamedDeletes.has(tombstone) && !state.covers(tombstone);
+    const isMissed = (each: CollectedDelete): boolean => {
+      const mayLackIt = !each.members.includes(replica.address) || replica.machine.damages.length > 0;
+      return mayLackIt && this.#unnamedDeletes.has(each) && !state.covers(each.tombstone);
+    };
     if (result.kind === 'found' && deletes.some(isMissed)) {
       this.#generation++;
       this.#unnamedDeletes.clear();
