@@ -3,6 +3,8 @@ export const limits = {
   /** Another coordinator takes a transaction over when its owner has not written for this long. */
   leaseMs: 5_000,
   leaseRenewalMs: 500,
+  /** The most by which a claim raises the fencing token. */
+  epochStepMax: 1_000_000,
   /**
    * If a caller is waiting for a saga, the caller's coordinator takes the saga over after this shorter time,
    * which is two missed lease renewals.

@@ -14,6 +14,7 @@ import type { TransactionRecord } from '../core/record.ts';
 import { applySagaStepOutcome, currentSagaStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
 import { resumeTwoPhaseCommit } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
+import { limits } from '../limits.ts';
 import { cloneJson, stepResultsOf, storedStepResults, transactionHasDateFields } from './results.ts';
 
 export const findStepDefinition = (
@@ -95,7 +96,9 @@ export function claimTransaction(
   nowMs: number,
   plan: DefinitionAndServiceContext,
 ): void {
-  draft.epoch += 1;
+  // The step varies with the time, because a log that has gone back would otherwise give the token of a
+  // running owner to a second one.
+  draft.epoch += 1 + (Math.floor(nowMs) % limits.epochStepMax);
   markTrailingIrreversibleSteps(draft, plan.definition);
 
   // The input's default values are stored, so that a generated default such as a random id is the same for

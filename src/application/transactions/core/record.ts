@@ -24,7 +24,7 @@ export interface TransactionRecord {
   updatedMs: number;
   version: number;
   /**
-   * The fencing token. Every claim increments it, and an owner may write only while it still has the value
+   * The fencing token. Every claim raises it, and an owner may write only while it still has the value
    * that the owner's claim set.
    */
   epoch: number;
