@@ -44,6 +44,8 @@ export class LeaderReplication {
     const { state } = options;
     this.#options = options;
     this.term = state.term;
+    // The log was written before the vote for this term, which is durable.
+    if (!state.hasUnwritten) this.#own = state.log.lastIndex;
     state.add(firstEntry);
     this.#first = state.log.lastIndex;
     this.#trackMembers();
@@ -219,8 +221,8 @@ export class LeaderReplication {
   #lastIndexFor({ id }: Member, commit: number): number {
     const { log, membership } = this.#options.state;
     const held = Math.max(this.#own, commit);
-    const isVoter = membership.seatsAt(held).some((seat) => seat.id === id && seat.isVoter);
-    return isVoter ? log.lastIndex : held;
+    const isDurableVoter = membership.seatsAt(held).some((seat) => seat.id === id && seat.isVoter);
+    return isDurableVoter && membership.isVoter(id) ? log.lastIndex : held;
   }
 
   #others(): readonly Seat[] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
+import { decodeMessageInFlight, ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
 import { formatRaftLogShorthand } from '../testing/entries.ts';
 
 function led(size = 3): ManuallySteppedRaftNetwork {
@@ -58,6 +58,20 @@ describe('a new member', () => {
 
     network.pass(300);
     expect([network.texts('r2'), idsAt(network, 'r2')]).toEqual([['x'], '1, 2']);
+  });
+
+  it('a leader that has restarted sends the voters its entries without waiting for its disk', () => {
+    const network = led(1);
+    add(network, 2);
+    network.pass(300);
+    network.crash('r1');
+    network.start('r1');
+    network.settle();
+
+    network.elect('r1');
+
+    const appends = network.take('r1', 'r2').map(decodeMessageInFlight);
+    expect(appends.flatMap(({ entries = [] }) => entries)).toHaveLength(1);
   });
 
   it('a new member is promoted by the next leader when the first one crashes', () => {
