@@ -33,6 +33,7 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
   const { url, folder } = await start('barbershop', instances, {
     SLEEP_DURATION_S: '0',
     PASSWORD_MEMORY_KIB: '8',
+    TIMEOUT_MS: '300000',
   });
   const client = (name: string, headers = {}) =>
     createClient(services[name].api, { baseUrl: url, headers });

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { badTokens } from '../authen/testing/bad-tokens.ts';
-import { realTimeouts } from '../testing/barbershop.ts';
 import { expectedBadTokenResponse, expectResponses } from '../testing/rows.ts';
 import { describeOpenShop, signIn, signUpAndSignIn, testUserFirstAndLastName } from '../testing/stage.ts';
 import { authenGatewayAcceptance } from './testing/authen.ts';
@@ -15,11 +14,9 @@ describeOpenShop('a healthy shop', { isLab: false, instances: { booking: 1 } }, 
   gatewayAndRegistryAcceptance,
   userChangeGatewayAcceptance,
 ]);
-describeOpenShop(
-  'a shop with outages',
-  { isLab: false, instances: { chat: 2, booking: 1 }, env: realTimeouts },
-  [upstreamOutageAcceptance],
-);
+describeOpenShop('a shop with outages', { isLab: false, instances: { chat: 2, booking: 1 } }, [
+  upstreamOutageAcceptance,
+]);
 
 function accountAcceptance(stage) {
   authenGatewayAcceptance(stage);

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { realTimeouts } from '../testing/barbershop.ts';
 import { bookingTimeAt, createBookingTestClient } from '../testing/booking.ts';
 import { describeOpenShop } from '../testing/stage.ts';
 import { authenGatewayAcceptance } from './testing/authen.ts';
@@ -12,11 +11,9 @@ describeOpenShop('a healthy lab', { isLab: true, instances: { chat: 2, booking: 
   chatGatewayAcceptance,
   gatewayAndRegistryAcceptance,
 ]);
-describeOpenShop(
-  'a lab with outages',
-  { isLab: true, instances: { chat: 1, booking: 1 }, env: realTimeouts },
-  [upstreamOutageAcceptance],
-);
+describeOpenShop('a lab with outages', { isLab: true, instances: { chat: 1, booking: 1 } }, [
+  upstreamOutageAcceptance,
+]);
 
 /** With AUTH=lab, the services trust X-User. */
 function trustedUserAcceptance(stage) {

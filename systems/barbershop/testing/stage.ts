@@ -30,19 +30,17 @@ export interface BarbershopFixture {
   readonly isLab: boolean;
 }
 
-interface FixtureOptions extends Pick<BarbershopFixture, 'isLab'> {
-  readonly instances?: Instances;
-  readonly env?: Readonly<Record<string, string>>;
-}
-
 /** Starts a barbershop once for all tests of the enclosing suite. */
-export function openBarbershopFixture({ isLab, instances, env }: FixtureOptions): () => BarbershopFixture {
+export function openBarbershopFixture({
+  isLab,
+  instances,
+}: Pick<BarbershopFixture, 'isLab'> & { readonly instances?: Instances }): () => BarbershopFixture {
   let shop: BarbershopUnderTest | undefined;
   let stage: BarbershopFixture | undefined;
   beforeAll(async () => {
     // Use the debug level, so that tests see everything that could be logged.
-    const defaults = { LOG_LEVEL: 'debug', PASSWORD_MEMORY_KIB: '8', ...(isLab ? { AUTH: 'lab' } : {}) };
-    shop = await BarbershopUnderTest.start({ ...defaults, ...env }, undefined, instances);
+    const env = { LOG_LEVEL: 'debug', PASSWORD_MEMORY_KIB: '8', ...(isLab ? { AUTH: 'lab' } : {}) };
+    shop = await BarbershopUnderTest.start(env, undefined, instances);
     const place = { shop, isLab };
     const anna = await signUpAndSignIn(place, 'anna');
     const ben = await signUpAndSignIn(place, 'ben', { type: 'employee' });
@@ -58,7 +56,7 @@ export function openBarbershopFixture({ isLab, instances, env }: FixtureOptions)
  */
 export function describeOpenShop(
   title: string,
-  options: FixtureOptions,
+  options: Parameters<typeof openBarbershopFixture>[0],
   suites: readonly ((stage: () => BarbershopFixture) => void)[],
 ): void {
   describe(title, () => {

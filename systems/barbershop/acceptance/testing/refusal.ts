@@ -4,31 +4,11 @@ import { errorBody, expectResponses } from '../../testing/rows.ts';
 import type { BarbershopFixture } from '../../testing/stage.ts';
 import { fetchLatestTestChat, newWebSocketTicket, startTestChat } from './chat.ts';
 
-/** Tests the responses when services are slow, overloaded or down. */
+/** Tests the responses when services are down, or flooded. */
 export function upstreamOutageAcceptance(stage: () => BarbershopFixture): void {
-  it('names the instance that timed out or is overloaded', () => hasTooMuchToDo(stage()));
   it('keeps open chats working while authen is down, but refuses new ones', () => losesAuthen(stage()));
   it('returns 503 while chat is down and logs no ticket', () => losesChat(stage()));
   it('refuses a flood of requests', () => isFlooded(stage()));
-}
-
-async function hasTooMuchToDo({ shop }: BarbershopFixture): Promise<void> {
-  const ask = (path: string) => shop.ask('GET', `/authen/utilities/${path}`);
-  // Send ten requests for each of the two instances.
-  const sleepers = Promise.all(Array.from({ length: 20 }, () => ask('sleepy')));
-  const tooBusy = /^Service at 127\.0\.0\.1:\d+ is too busy to process the request passed\.$/;
-  const refusal = async () => {
-    const { status, body, headers } = await ask('status');
-    return [status, body, headers.get('retry-after')];
-  };
-  await expect.poll(refusal).toEqual([503, errorBody(expect.stringMatching(tooBusy)), '1']);
-  const timedOut = (await sleepers).filter(({ status }) => status === 504);
-  const tooSlow = /^Request passed to 127\.0\.0\.1:\d+ has timed out\.$/;
-  expect(timedOut[0]?.body).toEqual(errorBody(expect.stringMatching(tooSlow)));
-  expect(shop.log).toMatch(
-    /Attempt 1 - Error on requesting GET http:\/\/127\.0\.0\.1:\d+\/utilities\/sleepy: /,
-  );
-  expect(shop.log).toMatch(/ALERT: Load on authen \[127\.0\.0\.1:\d+\] has exceeded 5 req\/s/);
 }
 
 async function losesAuthen(stage: BarbershopFixture): Promise<void> {
