@@ -5,7 +5,7 @@ import type { SimulatedFrontEnd } from './front-end.ts';
 import type { SimulatedOrderReplica } from './replica.ts';
 
 const shopMs = 60_000;
-/** By then no request of the run is still under way. */
+/** The time after which no request of the run is still in flight. */
 const quietMs = 15_000;
 
 export interface StoreParts {
