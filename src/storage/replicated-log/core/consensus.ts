@@ -11,11 +11,13 @@ import type {
 } from './events.ts';
 import { type AppendEntriesMessage, handleAppendEntries } from './follower.ts';
 import { RaftLeaderRole, type RaftLeaderRoleOptions } from './leader-term.ts';
+import type { MembershipInquiry } from './membership-inquiry.ts';
 
 export type RaftRole = 'follower' | 'candidate' | 'leader';
 
 export interface ConsensusOptions extends RaftLeaderRoleOptions {
   readonly election: RaftElection;
+  readonly inquiry: MembershipInquiry;
   /** A replica whose log is behind this position must not lead; see `recovery.ts`. */
   readonly floor: () => LogPosition | undefined;
 }
@@ -329,13 +331,13 @@ export class RaftRoleMachine {
   }
 
   /**
-   * A voter may lead until its removal is committed, because its log may be the only one that can win an
-   * election (thesis, 4.2.2). Its own vote does not count then.
+   * A replica that is no voter may lead if its log may be the only one that can win an election: while it is
+   * ahead of every voter, or until its removal is committed (thesis, 4.2.2). Its own vote does not count.
    */
   #mayLead(): boolean {
-    const { state, applied } = this.#options;
+    const { state, applied, inquiry } = this.#options;
     const { id, membership } = state;
-    if (membership.isVoter(id)) return true;
+    if (membership.isVoter(id) || inquiry.isAheadOfVoters) return true;
     if (membership.index <= applied.index) return false;
     return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
   }

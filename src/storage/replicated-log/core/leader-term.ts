@@ -129,7 +129,7 @@ export class RaftLeaderRole {
 
   /**
    * Commits the entries that a majority has, and responds to the waiting requests. Returns false if this
-   * replica is no longer a voter.
+   * replica is no voter, and the voters have what they need to lead.
    */
   settle(): boolean {
     const { state, applied, outbox } = this.#options;
@@ -147,7 +147,8 @@ export class RaftLeaderRole {
     this.#proposeIdWhenDue();
     if (state.membership.index > seatsAt) this.flush();
     this.#handover.settle();
-    return state.membership.isVoter(state.id) || applied.index < state.membership.index;
+    const isLogStillNeeded = applied.index < Math.max(this.first, state.membership.index);
+    return state.membership.isVoter(state.id) || isLogStillNeeded;
   }
 
   /** Ends the leadership. The next leader may or may not commit the remaining entries. */

@@ -44,8 +44,6 @@ export class LeaderReplication {
     const { state } = options;
     this.#options = options;
     this.term = state.term;
-    // The log was written before the vote for this term, which is durable.
-    if (!state.hasUnwritten) this.#own = state.log.lastIndex;
     state.add(firstEntry);
     this.#first = state.log.lastIndex;
     this.#trackMembers();
@@ -120,10 +118,9 @@ export class LeaderReplication {
     const progress = this.progressOf(seat.id);
     if (progress === undefined || !outbox.linked.has(seat.address)) return;
     const { log } = state;
-    const lastIndex = this.#lastIndexFor(seat, commit);
     while (progress.mayTake(buffers.messagesInFlightMax)) {
       const isProbe = progress.state === 'probing';
-      if (!isProbe && progress.next > lastIndex) return;
+      if (!isProbe && progress.next > log.lastIndex) return;
       const index = progress.next - 1;
       const term = log.termAt(index);
       if (term === undefined) {
@@ -133,7 +130,6 @@ export class LeaderReplication {
         return;
       }
       const entries = log.batch(progress.next, buffers.batchBytesMax);
-      entries.splice(Math.max(0, lastIndex - index));
       const previous = { term, index };
       outbox.send(seat.address, { kind: 'append', term: this.term, previous, commit, entries });
       progress.sent(index + entries.length);
@@ -212,17 +208,6 @@ export class LeaderReplication {
 
   hasAll(id: number): boolean {
     return this.progressOf(id)?.match === this.#options.state.log.lastIndex;
-  }
-
-  /**
-   * A learner gets only entries that a voter's disk holds. Otherwise a power cut could leave it ahead of
-   * every voter, and one whose last write was torn would wait for ever for a leader with those entries.
-   */
-  #lastIndexFor({ id }: Member, commit: number): number {
-    const { log, membership } = this.#options.state;
-    const held = Math.max(this.#own, commit);
-    const isDurableVoter = membership.seatsAt(held).some((seat) => seat.id === id && seat.isVoter);
-    return isDurableVoter && membership.isVoter(id) ? log.lastIndex : held;
   }
 
   #others(): readonly Seat[] {

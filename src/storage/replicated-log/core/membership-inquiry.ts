@@ -10,13 +10,16 @@ interface ReportedMembers {
 /**
  * Finds out whether a replica without a leader is a member. Its own log cannot tell, because a leader sends
  * nothing to a replica that was removed or never added. So it asks its peers, and believes the most
- * up-to-date log. The result is only reported: no vote or quorum depends on it.
+ * up-to-date log. The responses also show whether this replica has entries that every voter lacks. No vote
+ * or quorum depends on them.
  */
 export class MembershipInquiry {
   readonly #state: RaftPersistentState;
   #best: ReportedMembers | undefined;
   /** Like `#best`, but kept while there is a leader, because a learner's own log shows its seat last. */
   #lastBest: ReportedMembers | undefined;
+  /** The end of each peer's log, by its id. */
+  readonly #lastPositions = new Map<number, LogPosition>();
   #askAtMs: number | undefined;
 
   constructor(state: RaftPersistentState) {
@@ -31,6 +34,15 @@ export class MembershipInquiry {
     return this.#seatAccordingTo(this.#lastBest)?.isVoter === true;
   }
 
+  /** Whether every voter has reported a log that is behind this replica's. */
+  get isAheadOfVoters(): boolean {
+    const { log, membership } = this.#state;
+    return membership.voters.every(({ id }) => {
+      const last = this.#lastPositions.get(id);
+      return last !== undefined && compareLogPositions(last, log.last) < 0;
+    });
+  }
+
   /** Returns the members to ask now. */
   due(nowMs: number): readonly Seat[] {
     this.#askAtMs ??= nowMs + limits.inquiryEveryMs;
@@ -40,7 +52,8 @@ export class MembershipInquiry {
     return this.#state.membership.seats;
   }
 
-  answered(report: ReportedMembers): void {
+  answered(id: number, report: ReportedMembers): void {
+    this.#lastPositions.set(id, report.last);
     if (this.#best === undefined || compareLogPositions(report.last, this.#best.last) >= 0) {
       this.#best = report;
       this.#lastBest = report;
@@ -51,6 +64,7 @@ export class MembershipInquiry {
   end(): void {
     this.#best = undefined;
     this.#askAtMs = undefined;
+    if (this.#lastPositions.size > 0) this.#lastPositions.clear();
   }
 
   /** This replica's seat in the report, or in its own log if that is as up to date. */

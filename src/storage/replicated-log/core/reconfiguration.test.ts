@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { decodeMessageInFlight, ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
+import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
 import { formatRaftLogShorthand } from '../testing/entries.ts';
 
 function led(size = 3): ManuallySteppedRaftNetwork {
@@ -33,45 +33,6 @@ describe('a new member', () => {
       expect(network.answers.get(`add r${size + 1}`)).toEqual({ kind: 'changed' });
       expect(idsAt(network, 'r1')).not.toMatch('learns');
     }
-  });
-
-  it("a new member gets no entry that a power cut could still take from every voter's disk", () => {
-    const network = led(1);
-    const lastIndexAt = (address) => network.replica(address).state.log.lastIndex;
-    function exchangeWithoutLeaderSync() {
-      for (let round = 0; round < 5; round++) {
-        for (const parcel of network.take('r1', 'r2')) network.deliver(parcel);
-        network.sync('r2');
-        for (const parcel of network.take('r2', 'r1')) network.deliver(parcel);
-      }
-    }
-    network.start('r2');
-    network.pass(300);
-    network.change('r1', { kind: 'add', id: 2, address: 'r2' });
-    network.sync('r1');
-    const durableIndex = lastIndexAt('r1');
-    exchangeWithoutLeaderSync();
-
-    network.propose('r1', 'x');
-    exchangeWithoutLeaderSync();
-    expect(lastIndexAt('r2')).toBe(durableIndex);
-
-    network.pass(300);
-    expect([network.texts('r2'), idsAt(network, 'r2')]).toEqual([['x'], '1, 2']);
-  });
-
-  it('a leader that has restarted sends the voters its entries without waiting for its disk', () => {
-    const network = led(1);
-    add(network, 2);
-    network.pass(300);
-    network.crash('r1');
-    network.start('r1');
-    network.settle();
-
-    network.elect('r1');
-
-    const appends = network.take('r1', 'r2').map(decodeMessageInFlight);
-    expect(appends.flatMap(({ entries = [] }) => entries)).toHaveLength(1);
   });
 
   it('a new member is promoted by the next leader when the first one crashes', () => {

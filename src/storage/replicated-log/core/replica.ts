@@ -91,6 +91,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       peers: this.#peers,
       newLogId: options.newLogId,
       floor: () => this.#recovery?.floor,
+      inquiry: this.#inquiry,
     });
   }
 
@@ -334,7 +335,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
-      this.#inquiry.answered(message);
+      this.#inquiry.answered(sender.id, message);
       this.#recovery?.answered(from, { ...message, id: sender.id });
       this.#recover();
     } else if (this.#recovery?.isInProgress === false) {

@@ -50,3 +50,27 @@ it('a blank learner beside a dead voter is not ready, and is promoted once that 
   cluster.until(() => cluster.log('n4').status().isReady && results.length > 0, 'n4 is ready');
   expect([results, cluster.texts('n4')]).toEqual([[{ kind: 'changed' }], ['a']]);
 });
+
+it.each([1, 2])('a learner keeps the log when every voter of %i loses its disk', (size) => {
+  const cluster = RaftTestCluster.ready(size);
+  const voters = [...cluster.names];
+  const id = size + 1;
+  const learner = `n${id}`;
+  cluster.propose(`n${size}`, 'a');
+  cluster.boot(learner);
+  cluster.simulation.runFor(2_000);
+
+  cluster.host(learner).faults.inject({ kind: 'disk', delayMs: 3_000 });
+  cluster.log(`n${size}`).changeMembers({ kind: 'add', id, address: `${learner}:8111` }, () => {});
+  cluster.until(() => cluster.texts(learner).includes('a'), 'the learner has the entry');
+  for (const name of voters) cluster.crash(name);
+  cluster.host(learner).faults.healAll();
+  for (const name of voters) {
+    cluster.host(name).replaceDisk(undefined);
+    cluster.restartWith(name, { members: cluster.members });
+  }
+
+  cluster.propose(cluster.leader(), 'b');
+  cluster.untilEqual();
+  expect(cluster.texts('n1')).toEqual(['a', 'b']);
+});
