@@ -48,6 +48,14 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     to: "if (responses.length >= 0) return 'done';",
   },
   {
+    name: 'count-replayed-short',
+    bug: 'a replica that has recovered takes its intact disk for an old copy at every later start',
+    foundBy: 'any',
+    file: 'core/recovery.ts',
+    from: 'this.#isOver = true;',
+    to: 'this.#isOver = true; this.#abstain(responses);',
+  },
+  {
     name: 'old-term-committed',
     bug: 'an entry of an earlier term is committed because a majority has it (Raft, figure 8)',
     foundBy: 'any',

@@ -80,6 +80,12 @@ export class SimulatedRaftReplica {
     this.#restoreLimit.check(this.log?.replica, this.#options.machine.damages.length);
   }
 
+  /** A replica that takes its intact disk for an old copy cannot start while a minority is down. */
+  #checkMayBeOldCopy(): void {
+    const wasSetBack = this.machine.damages.some((damage) => damage.kind === 'rot' || damage.sinceMs > 0);
+    assert(wasSetBack, 'only a damaged or restored disk is taken for an old copy');
+  }
+
   #run(host: Host): void {
     const { simulation, machine, id, open, buffers, applied, leads } = this.#options;
     const { name } = this;
@@ -108,6 +114,7 @@ export class SimulatedRaftReplica {
           if (event.type === 'committed' || event.type === 'progress') return;
           if (event.type === 'leader' && event.id === id) leads(id, event.term);
           simulation.note(name, event.type, JSON.stringify(event));
+          if (event.type === 'doubt' && event.why === 'old-copy') this.#checkMayBeOldCopy();
         },
         watch: (index, term, command) => applied(id, index, term, command),
       },

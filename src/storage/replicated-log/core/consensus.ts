@@ -89,11 +89,14 @@ export class RaftRoleMachine {
   }
 
   propose(proposal: RaftProposal): void {
-    if (this.#lead !== undefined) {
+    const { id, membership } = this.#options.state;
+    // A leader that is no voter takes no commands, because a voter that loses its disk may not ask it.
+    if (this.#lead !== undefined && membership.isVoter(id)) {
       this.#lead.propose(proposal);
       return;
     }
-    const answer = { kind: 'not-leader', leader: this.#leader } as const;
+    const leader = this.#lead === undefined ? this.#leader : undefined;
+    const answer = { kind: 'not-leader', leader } as const;
     this.#options.outbox.push({ type: 'answer', requester: proposal.requester, answer });
   }
 
@@ -331,13 +334,13 @@ export class RaftRoleMachine {
   }
 
   /**
-   * A replica that is no voter may lead if its log may be the only one that can win an election: while it is
-   * ahead of every voter, or until its removal is committed (thesis, 4.2.2). Its own vote does not count.
+   * A replica that is no voter may lead if its log may be the only one that can win an election: while the
+   * voters wait for it, or until its removal is committed (thesis, 4.2.2). Its own vote does not count.
    */
   #mayLead(): boolean {
     const { state, applied, inquiry } = this.#options;
     const { id, membership } = state;
-    if (membership.isVoter(id) || inquiry.isAheadOfVoters) return true;
+    if (membership.isVoter(id) || inquiry.isAwaitedByVoters) return true;
     if (membership.index <= applied.index) return false;
     return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
   }

@@ -65,6 +65,37 @@ describe('a learner', () => {
     expect(electionsAt(network, 'r3')).toEqual([]);
   });
 
+  it('does not stand against intact voters, which would not ask it after the loss of a disk', () => {
+    const before = withLearner(1);
+    before.crash('r1');
+    // A power cut can take an entry that the leader had already sent.
+    before.disk('r1').tear(1);
+    before.disk('r1').isDoubted = false;
+    const network = restarted(before);
+    network.settle();
+    expect(network.replica('r2').state.log.lastIndex).toBeGreaterThan(
+      network.replica('r1').state.log.lastIndex,
+    );
+
+    network.stand('r2');
+
+    expect(electionsAt(network, 'r2')).toEqual([]);
+  });
+
+  it('takes no command while it leads', () => {
+    const before = withLearner(1);
+    before.crash('r1');
+    before.disk('r1').wipe();
+    const network = restarted(before);
+    network.pass(500);
+    network.elect('r2');
+    expect(network.replica('r2').role).toBe('leader');
+
+    network.propose('r2', 'y');
+
+    expect(network.answers.get('y')).toEqual({ kind: 'not-leader', leader: undefined });
+  });
+
   it('does not stand while a voter is silent', () => {
     const network = withLearner(1);
     network.crash('r1');

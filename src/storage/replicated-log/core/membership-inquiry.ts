@@ -1,6 +1,7 @@
 import { limits } from '../limits.ts';
 import { compareLogPositions, type LogPosition, type Seat } from './entry.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
+import { isFromIntactVoter, type RecoveryResponse } from './witnesses.ts';
 
 interface ReportedMembers {
   readonly last: LogPosition;
@@ -10,16 +11,15 @@ interface ReportedMembers {
 /**
  * Finds out whether a replica without a leader is a member. Its own log cannot tell, because a leader sends
  * nothing to a replica that was removed or never added. So it asks its peers, and believes the most
- * up-to-date log. The responses also show whether this replica has entries that every voter lacks. No vote
- * or quorum depends on them.
+ * up-to-date log. The responses also show whether the voters need this replica's entries.
  */
 export class MembershipInquiry {
   readonly #state: RaftPersistentState;
   #best: ReportedMembers | undefined;
   /** Like `#best`, but kept while there is a leader, because a learner's own log shows its seat last. */
   #lastBest: ReportedMembers | undefined;
-  /** The end of each peer's log, by its id. */
-  readonly #lastPositions = new Map<number, LogPosition>();
+  /** The latest response of each peer, by its id. */
+  readonly #responses = new Map<number, RecoveryResponse>();
   #askAtMs: number | undefined;
 
   constructor(state: RaftPersistentState) {
@@ -34,11 +34,16 @@ export class MembershipInquiry {
     return this.#seatAccordingTo(this.#lastBest)?.isVoter === true;
   }
 
-  /** Whether every voter has reported a log that is behind this replica's. */
-  get isAheadOfVoters(): boolean {
+  /**
+   * Whether the voters wait for this replica's entries: all are behind it, and no majority is intact. An
+   * intact majority elects one of its own, and then a voter that loses its disk asks only other voters.
+   */
+  get isAwaitedByVoters(): boolean {
     const { log, membership } = this.#state;
+    if (membership.isMajority(({ id }) => isFromIntactVoter(this.#responses.get(id)))) return false;
+
     return membership.voters.every(({ id }) => {
-      const last = this.#lastPositions.get(id);
+      const last = this.#responses.get(id)?.last;
       return last !== undefined && compareLogPositions(last, log.last) < 0;
     });
   }
@@ -52,8 +57,8 @@ export class MembershipInquiry {
     return this.#state.membership.seats;
   }
 
-  answered(id: number, report: ReportedMembers): void {
-    this.#lastPositions.set(id, report.last);
+  answered(report: RecoveryResponse): void {
+    this.#responses.set(report.id, report);
     if (this.#best === undefined || compareLogPositions(report.last, this.#best.last) >= 0) {
       this.#best = report;
       this.#lastBest = report;
@@ -64,7 +69,7 @@ export class MembershipInquiry {
   end(): void {
     this.#best = undefined;
     this.#askAtMs = undefined;
-    if (this.#lastPositions.size > 0) this.#lastPositions.clear();
+    if (this.#responses.size > 0) this.#responses.clear();
   }
 
   /** This replica's seat in the report, or in its own log if that is as up to date. */

@@ -49,6 +49,22 @@ describe('a replica with an undamaged disk', () => {
     expect(network.replica('r2').role).toBe('leader');
   });
 
+  it('a replica whose disk was once replaced restarts while a minority is down', () => {
+    const network = begun();
+    network.crash('r1');
+    network.disk('r1').wipe();
+    network.start('r1');
+    network.pass(1_000);
+    network.crash('r2');
+
+    network.crash('r1');
+    network.start('r1');
+    network.pass(5_000);
+
+    expect(doubtsOf(network, 'r1')).toEqual(['blank']);
+    expect(network.replica('r1').hasLeader).toBe(true);
+  });
+
   it('a replica learns from its peers that its disk is an old copy, and catches up', () => {
     const network = begun();
     network.crash('r1');

@@ -206,8 +206,9 @@ export class ReplicaRecovery {
     if (this.#setTarget()) return 'targeted';
 
     this.#isOver = true;
-    this.#abstain(responses);
+    // The count is raised first, so that a replay too counts the abstention on top of it.
     this.#state.countFrom(Math.max(...responses.map(({ mark }) => mark)));
+    this.#abstain(responses);
     this.#endRound(nowMs);
     return 'done';
   }

@@ -335,8 +335,9 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
-      this.#inquiry.answered(sender.id, message);
-      this.#recovery?.answered(from, { ...message, id: sender.id });
+      const response = { ...message, id: sender.id };
+      this.#inquiry.answered(response);
+      this.#recovery?.answered(from, response);
       this.#recover();
     } else if (this.#recovery?.isInProgress === false) {
       this.#consensus.hear(peer, message);

@@ -74,7 +74,7 @@ function latestSeats({ state, responses, target }: WitnessEvidence): readonly Se
   return membership.withCurrentAddresses(latest.seats);
 }
 
-function isFromIntactVoter(response: RecoveryResponse | undefined): boolean {
+export function isFromIntactVoter(response: RecoveryResponse | undefined): boolean {
   if (response === undefined || response.isBlank) return false;
   return response.seats.some(({ id, isVoter }) => id === response.id && isVoter);
 }
