@@ -28,6 +28,8 @@ export class CausalOperator {
   /** How often the operator has asked to add or remove each address. */
   readonly #changed = new Map<string, number>();
   readonly #removals = new Map<string, Removal>();
+  /** Newcomers whose view named a replica that moved before it knew them. They may know no other address. */
+  readonly #stranded = new Set<string>();
   #hasMoved = false;
 
   constructor(options: CausalOperatorOptions) {
@@ -57,19 +59,19 @@ export class CausalOperator {
     return undefined;
   }
 
-  /** From now on, adds the removed replicas again, and removes the addresses at which no replica is. */
+  /** From now on, adds the removed and stranded replicas, and removes the addresses at which no replica is. */
   repair(): void {
     const { simulation, replicas } = this.#options;
     simulation.after(repairMsMax * simulation.prng.fraction(), () => {
       this.#removals.clear();
       const addresses = replicas.map(({ address }) => address);
-      const removed = addresses.filter((address) => this.#changed.has(address));
+      const missing = addresses.filter((each) => this.#changed.has(each) || this.#stranded.has(each));
 
       for (const { store } of replicas) {
         const members = store?.replica.ledger.state.members.present() ?? [];
         const vacant = members.filter(({ address }) => !addresses.includes(address));
         for (const { address } of vacant) store?.changeView(address, false, () => {});
-        for (const address of removed) store?.changeView(address, true, () => {});
+        for (const address of missing) store?.changeView(address, true, () => {});
       }
       this.repair();
     });
@@ -129,9 +131,12 @@ export class CausalOperator {
     this.#hasMoved = true;
 
     const before = replica.address;
+    const known = replica.store?.replica.ledger.state.members;
     replica.moveToAnotherPort();
     if (this.#changed.has(before)) this.#changed.set(replica.address, 1);
     for (const each of this.#options.replicas) {
+      const isUnknown = each !== replica && known?.has(each.address) !== true;
+      if (isUnknown && each.configured.includes(before)) this.#stranded.add(each.address);
       each.configured = each.configured.map((address) => (address === before ? replica.address : address));
     }
   }

@@ -89,3 +89,19 @@ it('a replica that has met its peers is ready at once after a restart', () => {
   cluster.restart('r2');
   expect(cluster.store('r2').isReady).toBe(true);
 });
+
+it('a replica that is removed before its first copy serves the keys that it has', () => {
+  const cluster = withWiped(2, ['r2']);
+  const partition = cluster.isolate('r2');
+  cluster.restart('r2');
+  expect(cluster.put('r2', 'note', 1).kind).toBe('created');
+  partition.mend();
+  const asksToJoin = ({ judgement }) => judgement === 'rejoin';
+  cluster.until(() => cluster.eventsOf('r1', 'peer-judged').some(asksToJoin), 'r2 has to join');
+
+  cluster.changeView('r1', 'r2', false);
+  cluster.runFor(5_000);
+
+  expect(cluster.store('r2').status().problem).toMatch('was removed');
+  expect(cluster.get('r2', 'note').kind).toBe('found');
+});

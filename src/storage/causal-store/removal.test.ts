@@ -136,3 +136,33 @@ it('a blank replica that starts after its removal returns, although it joined an
 
   expect(memberAt(cluster, 'r1').presence.present).toBe(true);
 });
+
+it('a second removal at an empty replica that has met nobody does not undo the first', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.changeView('r1', joiner, false);
+  cluster.runFor(10_000);
+  const partition = cluster.isolate('r3');
+  cluster.host('r3').crash('power');
+  cluster.host('r3').replaceDisk(undefined);
+  cluster.restart('r3');
+  cluster.runFor(3_000);
+
+  expect(cluster.changeView('r3', joiner, false).kind).toBe('changed');
+  partition.mend();
+  cluster.runFor(30_000);
+
+  for (const name of ['r1', 'r3']) expect(memberAt(cluster, name).presence.present).toBe(false);
+});
+
+it('the only replica collects its tombstones after it has removed and added itself', () => {
+  const cluster = CausalStoreTestCluster.ready(1);
+  cluster.changeView('r1', 'r1', false);
+  cluster.changeView('r1', 'r1', true);
+  cluster.runFor(5_000);
+
+  cluster.put('r1', 'cart', 1);
+  expect(cluster.delete('r1', 'cart').kind).toBe('deleted');
+  cluster.runFor(30_000);
+
+  expect(cluster.tombstonesOf('r1')).toBe(0);
+});

@@ -37,6 +37,8 @@ export class ReplicaAdmission {
   /** When to report that no peer admits this replica. Undefined while that is not so. */
   #stallReportAtMs: number | undefined;
   #isRestartDue = false;
+  /** The node that this replica has last admitted at its own address. */
+  #selfAdmitted: string | undefined;
   /** Peers of 0.8.0 or earlier that wait for a snapshot, by the sequence of the record that admits them. */
   readonly #awaitingCopy = new Map<number, { readonly peer: PeerState; readonly epoch: number }>();
 
@@ -62,6 +64,7 @@ export class ReplicaAdmission {
   /** Does whatever is due to make this replica a member. */
   advance(nowMs: number): void {
     this.#renewIfDue();
+    this.#admitSelfIfAlone();
     for (const peer of this.#options.exchange.peers) this.#askIfDue(peer, nowMs);
     this.#reportStall(nowMs);
   }
@@ -97,6 +100,19 @@ export class ReplicaAdmission {
     this.#awaitingCopy.delete(sequence);
     if (waiting !== undefined)
       this.#options.exchange.snapshots.send(waiting.peer, waiting.epoch, new Map());
+  }
+
+  /** Collection needs a node at every member's address, and a sole member has nobody to admit it. */
+  #admitSelfIfAlone(): void {
+    const { ledger, canWrite, letIn } = this.#options;
+    const { members, applied } = ledger.state;
+    const { node, origin, address } = ledger.own;
+    const isAdmitted = members.get(address)?.binding.node === node || this.#selfAdmitted === node;
+    if (isAdmitted || !applied.has(origin) || !canWrite()) return;
+    if (!members.has(address) || members.present().length > 1) return;
+
+    this.#selfAdmitted = node;
+    letIn(address, node);
   }
 
   #askIfDue(peer: PeerState, nowMs: number): void {

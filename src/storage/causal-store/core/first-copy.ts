@@ -54,7 +54,8 @@ export class FirstCopyWait {
   update({ state, peers, isReceivingWhole }: FirstCopyCircumstances, nowMs: number): void {
     this.#isJoining = isReceivingWhole;
     for (const { isUp, verdict, offered, isAskedForWhole, silentSinceMs } of peers) {
-      if (!isUp || verdict?.judgement === 'foreign') continue;
+      const sendsNoCopy = verdict?.judgement === 'foreign' || verdict?.judgement === 'fenced';
+      if (!isUp || sendsNoCopy) continue;
       this.#heardMs = Math.max(this.#heardMs, silentSinceMs ?? nowMs);
       if (verdict === undefined || offered === undefined) continue;
 
