@@ -105,3 +105,19 @@ it('a replica that is removed before its first copy serves the keys that it has'
   expect(cluster.store('r2').status().problem).toMatch('was removed');
   expect(cluster.get('r2', 'note').kind).toBe('found');
 });
+
+it('a replica that removes its only peer before its first copy serves the keys that it has', () => {
+  const cluster = withWiped(2, ['r2']);
+  const judged = cluster.eventsOf('r2', 'peer-judged').length;
+  cluster.restart('r2');
+  cluster.until(() => cluster.eventsOf('r2', 'peer-judged').length > judged, 'r1 has greeted r2');
+  const partition = cluster.isolate('r2');
+  cluster.runFor(5_000);
+  expect(cluster.put('r2', 'note', 1).kind).toBe('created');
+
+  expect(cluster.changeView('r2', 'r1', false).kind).toBe('changed');
+  partition.mend();
+  cluster.runFor(20_000);
+
+  expect(cluster.get('r2', 'note').kind).toBe('found');
+});

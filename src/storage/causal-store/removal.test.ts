@@ -166,3 +166,17 @@ it('the only replica collects its tombstones after it has removed and added itse
 
   expect(cluster.tombstonesOf('r1')).toBe(0);
 });
+
+it('a replica that is removed, added and removed while it is cut off stays out', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.changeView('r1', joiner, false);
+  const partition = cluster.isolate(joiner);
+  cluster.runFor(10_000);
+
+  add(cluster);
+  cluster.changeView('r1', joiner, false);
+  partition.mend();
+  cluster.runFor(30_000);
+
+  expect(memberAt(cluster, 'r1').presence.present).toBe(false);
+});

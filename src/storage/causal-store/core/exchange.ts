@@ -73,9 +73,12 @@ export class PeerReplication {
     return peer;
   }
 
-  /** Discards all state about a peer that is not a member, once it has disconnected. */
+  /**
+   * Discards all state about a peer that never was a member, once it has disconnected. A former member's is
+   * kept, because a removal after its next addition must name its process.
+   */
   forgetStranger(address: string): void {
-    if (!this.#options.ledger.state.members.has(address)) this.#peers.delete(address);
+    if (this.#options.ledger.state.members.get(address) === undefined) this.#peers.delete(address);
   }
 
   sendAhead(sequence: number): void {

@@ -42,7 +42,7 @@ export class FirstCopyWait {
 
   /** A disk is blank if it has no key and no record of another node, as after a crash during its copy. */
   start({ table, nodes }: State, ownNode: string, nowMs: number): void {
-    this.#isBlank = table.entries === 0 && [...nodes.lives].every(({ node }) => node === ownNode);
+    this.#isBlank = table.entries === 0 && nodes.knowsOnly(ownNode);
     this.#heardMs = nowMs;
   }
 
@@ -53,9 +53,9 @@ export class FirstCopyWait {
 
   update({ state, peers, isReceivingWhole }: FirstCopyCircumstances, nowMs: number): void {
     this.#isJoining = isReceivingWhole;
-    for (const { isUp, verdict, offered, isAskedForWhole, silentSinceMs } of peers) {
-      const sendsNoCopy = verdict?.judgement === 'foreign' || verdict?.judgement === 'fenced';
-      if (!isUp || sendsNoCopy) continue;
+    for (const { isUp, judgement, verdict, offered, isAskedForWhole, silentSinceMs } of peers) {
+      const isFenced = judgement === 'fenced' || verdict?.judgement === 'fenced';
+      if (!isUp || isFenced || verdict?.judgement === 'foreign') continue;
       this.#heardMs = Math.max(this.#heardMs, silentSinceMs ?? nowMs);
       if (verdict === undefined || offered === undefined) continue;
 
