@@ -89,14 +89,11 @@ export class RaftRoleMachine {
   }
 
   propose(proposal: RaftProposal): void {
-    const { id, membership } = this.#options.state;
-    // A leader that is no voter takes no commands, because a voter that loses its disk may not ask it.
-    if (this.#lead !== undefined && membership.isVoter(id)) {
+    if (this.#lead !== undefined) {
       this.#lead.propose(proposal);
       return;
     }
-    const leader = this.#lead === undefined ? this.#leader : undefined;
-    const answer = { kind: 'not-leader', leader } as const;
+    const answer = { kind: 'not-leader', leader: this.#leader } as const;
     this.#options.outbox.push({ type: 'answer', requester: proposal.requester, answer });
   }
 
@@ -319,9 +316,10 @@ export class RaftRoleMachine {
   }
 
   #campaign(cause: ElectionCause): void {
-    const { state, election, outbox, floor, disk } = this.#options;
+    const { state, election, outbox, floor, disk, inquiry } = this.#options;
     election.postpone(outbox.nowMs);
-    const isAble = this.#mayLead() && election.isUpToDate(state.log.last, floor());
+    const mayLead = this.#mayLeadAsVoter() || inquiry.isAwaitedByVoters;
+    const isAble = mayLead && election.isUpToDate(state.log.last, floor());
     if (this.#lead !== undefined || !isAble || this.#isSaving || disk.isStuck) return;
     // The last election has not failed while this replica's vote in it waits for the disk.
     if (!state.isBallotDurable) return;
@@ -334,13 +332,13 @@ export class RaftRoleMachine {
   }
 
   /**
-   * A replica that is no voter may lead if its log may be the only one that can win an election: while the
-   * voters wait for it, or until its removal is committed (thesis, 4.2.2). Its own vote does not count.
+   * A voter may lead until its removal is committed, because its log may be the only one that can win an
+   * election (thesis, 4.2.2). Its own vote does not count then.
    */
-  #mayLead(): boolean {
-    const { state, applied, inquiry } = this.#options;
+  #mayLeadAsVoter(): boolean {
+    const { state, applied } = this.#options;
     const { id, membership } = state;
-    if (membership.isVoter(id) || inquiry.isAwaitedByVoters) return true;
+    if (membership.isVoter(id)) return true;
     if (membership.index <= applied.index) return false;
     return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
   }
@@ -370,7 +368,9 @@ export class RaftRoleMachine {
 
   #countVotes(isHandover: boolean): void {
     const { state, election, outbox } = this.#options;
-    if (!election.isWon) return;
+    // A non-voter needs every vote. A voter that loses its disk may not ask it, and could vote twice.
+    const isWon = this.#mayLeadAsVoter() ? election.isWon : election.isUnanimous;
+    if (!isWon) return;
     if (this.#isPreVote) {
       this.#isPreVote = false;
       this.#requestVotes(isHandover);

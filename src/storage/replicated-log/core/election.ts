@@ -74,6 +74,10 @@ export class RaftElection {
     return this.#state.membership.isMajority(({ id }) => this.#votes.has(id));
   }
 
+  get isUnanimous(): boolean {
+    return this.#state.membership.voters.every(({ id }) => this.#votes.has(id));
+  }
+
   /** Whether a candidate's log has every committed entry, as far as this replica knows. */
   isUpToDate(last: LogPosition, floor: LogPosition | undefined): boolean {
     if (floor !== undefined && compareLogPositions(last, floor) < 0) return false;

@@ -87,6 +87,21 @@ describe('a proposal during a leadership transfer', () => {
     expect(network.answers.get('x')).toMatchObject({ kind: 'applied' });
   });
 
+  it('a waiting proposal stays out of the log if the leader has removed itself meanwhile', () => {
+    const network = led();
+    untilBegun(network);
+    network.propose('r1', 'x');
+    network.crash('r3');
+    network.pass(limits.electionMs - 100);
+
+    network.change('r1', { kind: 'remove', id: 1 });
+    network.pass(200);
+
+    const { log, membership } = network.replica('r1').state;
+    expect(log.lastIndex).toBe(membership.index);
+    expect(network.answers.get('x')).toMatchObject({ kind: 'not-leader' });
+  });
+
   it('a waiting proposal is refused as busy beyond the byte limit of waiting proposals', () => {
     const network = led();
     untilBegun(network);

@@ -67,7 +67,13 @@ export class LeaderReplication {
   }
 
   propose({ requester, command, request }: RaftProposal): void {
-    const { state } = this.#options;
+    const { state, outbox } = this.#options;
+    // A leader that is no voter takes no commands, because a voter that loses its disk may not ask it.
+    if (!state.membership.isVoter(state.id)) {
+      outbox.push({ type: 'answer', requester, answer: { kind: 'not-leader', leader: undefined } });
+      return;
+    }
+
     state.add(commandRaftEntry(this.term, command, request));
     this.#proposedBytes += command.byteLength;
     this.#requesters.set(state.log.lastIndex, requester);

@@ -82,6 +82,21 @@ describe('a learner', () => {
     expect(electionsAt(network, 'r2')).toEqual([]);
   });
 
+  it('needs the vote of every voter', () => {
+    const before = withLearner(3);
+    for (const address of ['r1', 'r2', 'r3']) before.disk(address).wipe();
+    const network = restarted(before);
+    network.pass(500);
+    network.cut('r4', 'r3');
+
+    network.elect('r4');
+    expect(network.replica('r4').role).toBe('candidate');
+
+    network.link('r4', 'r3');
+    network.pass(10_000);
+    expect(network.texts('r1')).toEqual(['x']);
+  });
+
   it('takes no command while it leads', () => {
     const before = withLearner(1);
     before.crash('r1');
