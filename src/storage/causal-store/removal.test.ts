@@ -137,14 +137,17 @@ it('a blank replica that starts after its removal returns, although it joined an
   expect(memberAt(cluster, 'r1').presence.present).toBe(true);
 });
 
-it('a second removal at an empty replica that has met nobody does not undo the first', () => {
-  const cluster = CausalStoreTestCluster.ready(3);
+it.each([[['r3']], [['r3', 'r4']]])('a second removal at the empty %s does not undo the first', (wiped) => {
+  const cluster = CausalStoreTestCluster.ready(4);
   cluster.changeView('r1', joiner, false);
   cluster.runFor(10_000);
-  const partition = cluster.isolate('r3');
-  cluster.host('r3').crash('power');
-  cluster.host('r3').replaceDisk(undefined);
-  cluster.restart('r3');
+  const others = cluster.names.filter((name) => !wiped.includes(name));
+  const partition = cluster.simulation.partition(wiped, others);
+  for (const name of wiped) {
+    cluster.host(name).crash('power');
+    cluster.host(name).replaceDisk(undefined);
+  }
+  for (const name of wiped) cluster.restart(name);
   cluster.runFor(3_000);
 
   expect(cluster.changeView('r3', joiner, false).kind).toBe('changed');

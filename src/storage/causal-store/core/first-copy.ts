@@ -42,7 +42,7 @@ export class FirstCopyWait {
 
   /** A disk is blank if it has no key and no record of another node, as after a crash during its copy. */
   start({ table, nodes }: State, ownNode: string, nowMs: number): void {
-    this.#isBlank = table.entries === 0 && nodes.knowsOnly(ownNode);
+    this.#isBlank = table.entries === 0 && [...nodes.lives].every(({ node }) => node === ownNode);
     this.#heardMs = nowMs;
   }
 

@@ -110,11 +110,6 @@ export class IncarnationToNodeMap {
       .map(({ by }) => by);
   }
 
-  /** Whether no other node's start is known. */
-  knowsOnly(node: string): boolean {
-    return [...this.lives].every((incarnation) => incarnation.node === node);
-  }
-
   get lives(): Iterable<Incarnation> {
     return this.#incarnations.values();
   }

@@ -1,7 +1,7 @@
 import { assert } from '../../../foundation/std/index.ts';
 import type { DueReplicaProgressReport } from './claim-schedule.ts';
 import { type JournaledReplicaState, timestampTicksPerMs } from './ledger.ts';
-import { vacated } from './members.ts';
+import { hasMemberNeverStarted, vacated } from './members.ts';
 import type { MemberChange, StoreRecord } from './record.ts';
 import { versionVectorToRecordIds } from './vector.ts';
 
@@ -37,13 +37,15 @@ export class OwnRecordWriter {
 
   /** An operator's change. For a removal, `who` is the incarnation that has to stay out. */
   viewChange(address: string, present: boolean, who: string | undefined): void {
-    const { state, own } = this.#ledger;
+    const { members } = this.#ledger.state;
     const change = { address, present, who, rebinds: false };
+    const member = members.get(address);
 
-    // A replica that has met nobody cannot name a process. Its removal gives way to the store's changes, so
-    // that it cannot undo a member's removal that does name one.
-    if (!present && who === undefined && state.nodes.knowsOnly(own.node)) {
-      this.#member(change, state.members.automaticStamp(address));
+    // A removal that knows the address only from the configured list keeps nobody out. So it gives way to
+    // the changes that this replica has not seen, and cannot undo a removal that does.
+    const knowsOnlyList = member !== undefined && hasMemberNeverStarted(member) && who === undefined;
+    if (!present && knowsOnlyList) {
+      this.#member(change, members.automaticStamp(address));
       return;
     }
 

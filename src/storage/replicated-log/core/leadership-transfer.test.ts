@@ -88,16 +88,19 @@ describe('a proposal during a leadership transfer', () => {
   });
 
   it('a waiting proposal stays out of the log if the leader has removed itself meanwhile', () => {
-    const network = led();
+    const network = led(4);
     untilBegun(network);
     network.propose('r1', 'x');
-    network.crash('r3');
+    network.crash('r4');
     network.pass(limits.electionMs - 100);
 
     network.change('r1', { kind: 'remove', id: 1 });
-    network.pass(200);
+    network.nowMs += 100;
+    network.wake('r1');
 
-    const { log, membership } = network.replica('r1').state;
+    const { role, state } = network.replica('r1');
+    const { log, membership } = state;
+    expect(role).toBe('leader');
     expect(log.lastIndex).toBe(membership.index);
     expect(network.answers.get('x')).toMatchObject({ kind: 'not-leader' });
   });
