@@ -59,7 +59,7 @@ export class CausalOperator {
     return undefined;
   }
 
-  /** From now on, adds the removed and stranded replicas, and removes the addresses at which no replica is. */
+  /** From now on, adds the removed and stranded replicas, and removes the addresses that nobody has. */
   repair(): void {
     const { simulation, replicas } = this.#options;
     simulation.after(repairMsMax * simulation.prng.fraction(), () => {
