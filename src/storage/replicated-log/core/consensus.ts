@@ -316,10 +316,9 @@ export class RaftRoleMachine {
   }
 
   #campaign(cause: ElectionCause): void {
-    const { state, election, outbox, floor, disk, inquiry } = this.#options;
+    const { state, election, outbox, floor, disk } = this.#options;
     election.postpone(outbox.nowMs);
-    const mayLead = this.#mayLeadAsVoter() || inquiry.isAwaitedByVoters;
-    const isAble = mayLead && election.isUpToDate(state.log.last, floor());
+    const isAble = this.#mayLead() && election.isUpToDate(state.log.last, floor());
     if (this.#lead !== undefined || !isAble || this.#isSaving || disk.isStuck) return;
     // The last election has not failed while this replica's vote in it waits for the disk.
     if (!state.isBallotDurable) return;
@@ -332,13 +331,13 @@ export class RaftRoleMachine {
   }
 
   /**
-   * A voter may lead until its removal is committed, because its log may be the only one that can win an
-   * election (thesis, 4.2.2). Its own vote does not count then.
+   * A replica that is no voter may lead if its log may be the only one that can win an election: while the
+   * voters wait for it, or until its removal is committed (thesis, 4.2.2). Its own vote does not count.
    */
-  #mayLeadAsVoter(): boolean {
-    const { state, applied } = this.#options;
+  #mayLead(): boolean {
+    const { state, applied, inquiry } = this.#options;
     const { id, membership } = state;
-    if (membership.isVoter(id)) return true;
+    if (membership.isVoter(id) || inquiry.isAwaitedByVoters) return true;
     if (membership.index <= applied.index) return false;
     return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
   }
@@ -368,12 +367,15 @@ export class RaftRoleMachine {
 
   #countVotes(isHandover: boolean): void {
     const { state, election, outbox } = this.#options;
-    // A non-voter needs every vote. A voter that loses its disk may not ask it, and could vote twice.
-    const isWon = this.#mayLeadAsVoter() ? election.isWon : election.isUnanimous;
-    if (!isWon) return;
+    if (!election.isWon) return;
     if (this.#isPreVote) {
       this.#isPreVote = false;
       this.#requestVotes(isHandover);
+      return;
+    }
+    if (election.needsConfirmation) {
+      const request = election.request(false, isHandover);
+      for (const voter of election.beginConfirmation()) outbox.promise(voter, request);
       return;
     }
     this.#role = 'leader';

@@ -1,7 +1,7 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import { compareLogPositions, type LogPosition } from './entry.ts';
+import { compareLogPositions, type LogPosition, type Member } from './entry.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
 
 export type RequestVote = Extract<RaftMessage, { kind: 'request-vote' }>;
@@ -16,6 +16,8 @@ export class RaftElection {
   readonly #state: RaftPersistentState;
   readonly #prng: Prng;
   readonly #votes = new Set<number>();
+  /** The voters that have been asked to confirm their votes. Only their responses count then. */
+  #confirming: readonly Member[] | undefined;
   #atMs = Number.POSITIVE_INFINITY;
   /** The number of elections that this replica has started since there last was a leader. */
   #candidacies = 0;
@@ -56,6 +58,11 @@ export class RaftElection {
     if (!isPreVote) this.#candidacies++;
     this.#votes.clear();
     this.#votes.add(this.#state.id);
+    this.#confirming = undefined;
+    return this.request(isPreVote, isHandover);
+  }
+
+  request(isPreVote: boolean, isHandover: boolean): RequestVote {
     const { term, log } = this.#state;
     return {
       kind: 'request-vote',
@@ -67,15 +74,26 @@ export class RaftElection {
   }
 
   count(from: number): void {
-    this.#votes.add(from);
+    if (this.#confirming?.some(({ id }) => id === from) !== false) this.#votes.add(from);
+  }
+
+  /**
+   * A voter that loses its disk may not consult a non-voter, and could vote again in its term. So a non-voter
+   * asks its majority a second time. A voter that loses its disk after that learns the term from the others.
+   */
+  get needsConfirmation(): boolean {
+    return this.#confirming === undefined && !this.#state.membership.isVoter(this.#state.id);
+  }
+
+  /** Discards the votes, and returns the voters that must cast them again. */
+  beginConfirmation(): readonly Member[] {
+    this.#confirming = this.#state.membership.voters.filter(({ id }) => this.#votes.has(id));
+    this.#votes.clear();
+    return this.#confirming;
   }
 
   get isWon(): boolean {
     return this.#state.membership.isMajority(({ id }) => this.#votes.has(id));
-  }
-
-  get isUnanimous(): boolean {
-    return this.#state.membership.voters.every(({ id }) => this.#votes.has(id));
   }
 
   /** Whether a candidate's log has every committed entry, as far as this replica knows. */

@@ -82,7 +82,7 @@ describe('a learner', () => {
     expect(electionsAt(network, 'r2')).toEqual([]);
   });
 
-  it('needs the vote of every voter', () => {
+  it('needs only a majority of the votes', () => {
     const before = withLearner(3);
     for (const address of ['r1', 'r2', 'r3']) before.disk(address).wipe();
     const network = restarted(before);
@@ -90,11 +90,8 @@ describe('a learner', () => {
     network.cut('r4', 'r3');
 
     network.elect('r4');
-    expect(network.replica('r4').role).toBe('candidate');
 
-    network.link('r4', 'r3');
-    network.pass(10_000);
-    expect(network.texts('r1')).toEqual(['x']);
+    expect(network.replica('r4').role).toBe('leader');
   });
 
   it('takes no command while it leads', () => {

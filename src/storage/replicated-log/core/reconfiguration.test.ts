@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
+import { decodeMessageInFlight, ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
 import { formatRaftLogShorthand } from '../testing/entries.ts';
 
 function led(size = 3): ManuallySteppedRaftNetwork {
@@ -154,4 +154,48 @@ describe('a membership change', () => {
     network.change('r1', { kind: 'remove', id: 1 });
     expect([...network.answers.values()]).toMatchObject([{ why: 'The last voter cannot be removed.' }]);
   });
+});
+
+it('a leader that has removed itself does not win with a vote that a wiped voter has cast again', () => {
+  const network = led(4);
+  function settleExcept(isHeld) {
+    for (;;) {
+      for (const address of network.addresses) network.sync(address);
+      const at = network.parcels.findIndex((parcel) => !isHeld(parcel));
+      if (at < 0) return;
+      network.deliver(network.parcels.splice(at, 1)[0]);
+    }
+  }
+  function isSlowRequest(parcel) {
+    const message = decodeMessageInFlight(parcel);
+    const isRequest = message?.kind === 'request-vote' && !message.isPreVote;
+    return isRequest && parcel.from === 'r4' && parcel.to !== 'r1';
+  }
+
+  // r4 restarts before it learns that its removal is committed, and only r1 gets its request for a vote.
+  network.change('r4', { kind: 'remove', id: 4 });
+  settleExcept(({ to }) => to === 'r4');
+  network.crash('r4');
+  network.start('r4');
+  network.settle();
+  network.stand('r4');
+  settleExcept(isSlowRequest);
+  const { term } = network.replica('r4').state;
+
+  // r1 loses that vote, and elects r3 in the same term.
+  network.crash('r1');
+  network.disk('r1').wipe();
+  network.start('r1');
+  network.cut('r1', 'r4');
+  settleExcept(isSlowRequest);
+  network.cut('r3', 'r2');
+  network.cut('r3', 'r4');
+  network.stand('r3');
+  settleExcept(isSlowRequest);
+
+  // r2 now votes for r4.
+  network.settle();
+  expect(network.replica('r2').state.ballot).toEqual({ term, vote: 4 });
+  const leaders = network.reports.filter((report) => report.type === 'leader' && report.term === term);
+  expect(new Set(leaders.map(({ id }) => id))).toEqual(new Set([3]));
 });
