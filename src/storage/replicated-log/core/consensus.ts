@@ -336,10 +336,7 @@ export class RaftRoleMachine {
    */
   #mayLead(): boolean {
     const { state, applied, inquiry } = this.#options;
-    const { id, membership } = state;
-    if (membership.isVoter(id) || inquiry.isAwaitedByVoters) return true;
-    if (membership.index <= applied.index) return false;
-    return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
+    return state.membership.isVoterUntilCommitted(state.id, applied.index) || inquiry.isAwaitedByVoters;
   }
 
   #requestVotes(isHandover: boolean): void {

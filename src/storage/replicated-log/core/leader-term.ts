@@ -21,12 +21,18 @@ export class RaftLeaderRole {
   readonly #leadership: LeaderReplication;
   readonly #handover: LeadershipTransfer;
   readonly #reconfiguration: MembershipChanger;
+  /**
+   * Whether this leader only hands its entries back to the voters. It commits nothing, because a voter that
+   * loses its disk may not ask it, and would forget an acknowledgement.
+   */
+  readonly #isHandingBack: boolean;
   #heartbeatAtMs: number;
   #checkAtMs: number;
 
   constructor(options: RaftLeaderRoleOptions) {
-    const { state, outbox } = options;
+    const { state, outbox, applied } = options;
     this.#options = options;
+    this.#isHandingBack = !state.membership.isVoterUntilCommitted(state.id, applied.index);
     this.#leadership = new LeaderReplication(options, firstEntryOfTerm(options));
     this.#handover = new LeadershipTransfer(this.#leadership, outbox);
     this.#reconfiguration = new MembershipChanger(state, this.#leadership, outbox);
@@ -129,9 +135,11 @@ export class RaftLeaderRole {
 
   /**
    * Commits the entries that a majority has, and responds to the waiting requests. Returns false if this
-   * replica is no voter, and the voters have what they need to lead.
+   * replica is no voter, and the voters no longer need it.
    */
   settle(): boolean {
+    if (this.#isHandingBack) return this.#leadership.committed() < this.first;
+
     const { state, applied, outbox } = this.#options;
     applied.advance(state.log, this.#leadership.committed(), (at, effect) => {
       const requester = this.#leadership.requesterAt(at);
@@ -147,8 +155,7 @@ export class RaftLeaderRole {
     this.#proposeIdWhenDue();
     if (state.membership.index > seatsAt) this.flush();
     this.#handover.settle();
-    const isLogStillNeeded = applied.index < Math.max(this.first, state.membership.index);
-    return state.membership.isVoter(state.id) || isLogStillNeeded;
+    return state.membership.isVoter(state.id) || applied.index < state.membership.index;
   }
 
   /** Ends the leadership. The next leader may or may not commit the remaining entries. */

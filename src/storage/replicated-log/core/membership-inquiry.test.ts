@@ -94,7 +94,7 @@ describe('a learner', () => {
     expect(network.replica('r4').role).toBe('leader');
   });
 
-  it('takes no command while it leads', () => {
+  it('takes no command while it leads, and leaves the commit to a voter', () => {
     const before = withLearner(1);
     before.crash('r1');
     before.disk('r1').wipe();
@@ -104,8 +104,13 @@ describe('a learner', () => {
     expect(network.replica('r2').role).toBe('leader');
 
     network.propose('r2', 'y');
+    network.settle();
 
     expect(network.answers.get('y')).toEqual({ kind: 'not-leader', leader: undefined });
+    const { role, state, applied } = network.replica('r2');
+    expect(role).toBe('follower');
+    expect(network.replica('r1').state.log.last).toEqual(state.log.last);
+    expect(applied.index).toBeLessThan(state.log.lastIndex);
   });
 
   it('does not stand while a voter is silent', () => {
