@@ -36,6 +36,8 @@ export class RaftRoleMachine {
   #contactMs = Number.NEGATIVE_INFINITY;
   /** Whether the link to the leader has broken since its last message. */
   #isLeaderLost = false;
+  /** Whether this non-voter has led until a majority of the voters had its log. */
+  #isRelieved = false;
   /** The log is known to match the current leader's up to this index. */
   #verified = 0;
   /** A snapshot has replaced the log but is not durable yet, so nothing can be appended. */
@@ -85,7 +87,9 @@ export class RaftRoleMachine {
 
   /** Performs any work that the last event has made possible. */
   settle(): void {
-    if (this.#lead?.settle() === false) this.follow(this.#options.state.term, 'it is no longer a voter');
+    if (this.#lead?.settle() !== false) return;
+    this.#isRelieved = true;
+    this.follow(this.#options.state.term, 'it is no longer a voter');
   }
 
   propose(proposal: RaftProposal): void {
@@ -305,6 +309,7 @@ export class RaftRoleMachine {
     this.#leader = from;
     this.#contactMs = outbox.nowMs;
     this.#isLeaderLost = false;
+    this.#isRelieved = false;
     election.settle();
     election.postpone(outbox.nowMs);
   }
@@ -332,11 +337,14 @@ export class RaftRoleMachine {
 
   /**
    * A replica that is no voter may lead if its log may be the only one that can win an election: while the
-   * voters wait for it, or until its removal is committed (thesis, 4.2.2). Its own vote does not count.
+   * voters wait for it, or until they have its removal (thesis, 4.2.2). Its own vote does not count.
    */
   #mayLead(): boolean {
     const { state, applied, inquiry } = this.#options;
-    return state.membership.isVoterUntilCommitted(state.id, applied.index) || inquiry.isAwaitedByVoters;
+    const { id, membership } = state;
+    if (membership.isVoter(id) || inquiry.isAwaitedByVoters) return true;
+    if (this.#isRelieved || membership.index <= applied.index) return false;
+    return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
   }
 
   #requestVotes(isHandover: boolean): void {

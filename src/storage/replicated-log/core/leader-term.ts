@@ -22,17 +22,17 @@ export class RaftLeaderRole {
   readonly #handover: LeadershipTransfer;
   readonly #reconfiguration: MembershipChanger;
   /**
-   * Whether this leader only hands its entries back to the voters. It commits nothing, because a voter that
-   * loses its disk may not ask it, and would forget an acknowledgement.
+   * Whether this leader was elected as a non-voter, and only hands its entries to the voters. It commits
+   * nothing, because a voter that loses its disk may not ask it, and would forget an acknowledgement.
    */
   readonly #isHandingBack: boolean;
   #heartbeatAtMs: number;
   #checkAtMs: number;
 
   constructor(options: RaftLeaderRoleOptions) {
-    const { state, outbox, applied } = options;
+    const { state, outbox } = options;
     this.#options = options;
-    this.#isHandingBack = !state.membership.isVoterUntilCommitted(state.id, applied.index);
+    this.#isHandingBack = !state.membership.isVoter(state.id);
     this.#leadership = new LeaderReplication(options, firstEntryOfTerm(options));
     this.#handover = new LeadershipTransfer(this.#leadership, outbox);
     this.#reconfiguration = new MembershipChanger(state, this.#leadership, outbox);

@@ -57,13 +57,6 @@ export class RaftMembership {
     return this.seatOf(id)?.isVoter === true;
   }
 
-  /** Whether the replica is a voter, or was one before a change that is not known to be committed. */
-  isVoterUntilCommitted(id: number, commit: number): boolean {
-    if (this.isVoter(id)) return true;
-    if (this.index <= commit) return false;
-    return this.seatsAt(this.index - 1).some((seat) => seat.id === id && seat.isVoter);
-  }
-
   /** Whether `holds` is true for a majority of the voters. */
   isMajority(holds: (voter: Member) => boolean): boolean {
     const { voters } = this;

@@ -199,3 +199,23 @@ it('a leader that has removed itself does not win with a vote that a wiped voter
   const leaders = network.reports.filter((report) => report.type === 'leader' && report.term === term);
   expect(new Set(leaders.map(({ id }) => id))).toEqual(new Set([3]));
 });
+
+it('a removed leader that alone has its removal hands it to the voters, and does not stand again', () => {
+  const network = led(4);
+  network.crash('r1');
+  network.change('r4', { kind: 'remove', id: 4 });
+  network.sync('r4');
+  network.crash('r4');
+  network.start('r4');
+  const reported = network.reports.length;
+
+  network.pass(30_000);
+
+  const leaders = network.reports
+    .slice(reported)
+    .filter(({ type, at, id }) => type === 'leader' && at === `r${id}`);
+  expect(leaders.map(({ id }) => id)).toEqual([4, 3]);
+  expect(idsAt(network, 'r3')).toBe('1, 2, 3');
+  const { applied, state } = network.replica('r4');
+  expect(applied.index).toBeLessThan(state.membership.index);
+});
