@@ -14,8 +14,9 @@ export interface FoundingOptions {
 
 /** Returns a leader's first entry. It is empty, unless the log lacks its id or its members. */
 export function firstEntryOfTerm(options: FoundingOptions): LogEntry {
-  const { term, membership } = options.state;
-  const identityEntry = dueIdentityEntry(options);
+  const { id, term, membership } = options.state;
+  // The id's entry repeats the members, and would hide that this leader's removal is uncommitted.
+  const identityEntry = membership.isVoter(id) ? dueIdentityEntry(options) : undefined;
   if (identityEntry !== undefined) return identityEntry;
 
   return membership.isStored ? noOpRaftEntry(term) : membershipRaftEntry(term, membership.seats);

@@ -59,3 +59,29 @@ it('the formats of an id do not change', () => {
   expect(hex(encodeRaftJournalRecord({ kind: 'bound', logId: 300 }))).toBe('05ac02');
   expect(announcementRoundOf({ logId: 300, isBound: true })).toBe(601);
 });
+
+it('a removed leader of a log without an id can stand again after a second restart', () => {
+  const network = new ManuallySteppedRaftNetwork(['r1', 'r2']);
+  network.olderReplicas.add('r1');
+  for (const address of network.addresses) network.start(address);
+  network.settle();
+  network.elect('r2');
+  network.settle();
+
+  // r2 removes itself while r1 is being upgraded.
+  network.crash('r1');
+  network.change('r2', { kind: 'remove', id: 2 });
+  network.sync('r2');
+  network.crash('r2');
+  network.olderReplicas.clear();
+  for (const address of network.addresses) network.start(address);
+  network.settle();
+
+  network.elect('r2');
+  network.sync('r2');
+  network.crash('r2');
+  network.start('r2');
+  network.pass(10_000);
+
+  expect(network.replica('r1').isLeading).toBe(true);
+});
