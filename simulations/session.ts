@@ -108,15 +108,19 @@ function runCanaries(session: SimulationSuiteRun): boolean {
 }
 
 /**
- * Yields the seeds to try. Seeds that found the bug before come first, unless the run was started with the
- * name `canaries`.
+ * Yields the seeds to try. Seeds that found the bug before come first, or last if the run was started with
+ * the name `canaries`.
  */
 function* seedsFor(
   { scenario: { name } }: PlantedBugScenario,
   { options, regressions }: SimulationSuiteRun,
 ): Generator<number> {
-  if (options.scenario !== plantedBugSuiteName) yield* regressions.get(name) ?? [];
+  const known = regressions.get(name) ?? [];
+  const searchesFirst = options.scenario === plantedBugSuiteName;
+
+  if (!searchesFirst) yield* known;
   for (let seed = 1; seed <= plantedBugSeedsMax; seed++) yield seed;
+  if (searchesFirst) yield* known;
 }
 
 /** Returns the seed that finds a planted bug, and its failure. Failures with other messages do not count. */
