@@ -105,7 +105,7 @@ export class LogOperator<Replica extends GroupReplica> {
     const { prng } = simulation;
     for (const replica of replicas) {
       if (this.#isOver) return;
-      if (!mayLoseDisk(replica)) continue;
+      if (!mayLoseDisk(replica, replicas)) continue;
 
       const { machine } = replica;
       machine.crash('power');
@@ -140,7 +140,7 @@ export class LogOperator<Replica extends GroupReplica> {
     const { prng } = simulation;
     const index = prng.chance(0.5) ? replicas.length - 1 : prng.below(replicas.length);
     const old = must(replicas[index], 'a replica');
-    if (!mayLoseDisk(old)) return false;
+    if (!mayLoseDisk(old, replicas)) return false;
 
     simulation.note(old.machine.name, 'moves');
     this.#areListsChanging = true;
@@ -193,11 +193,18 @@ function setInService(replica: GroupReplica, isInService: boolean): void {
   restartReplica(replica);
 }
 
-/** A disk must not be lost while it may be the only one with a committed entry: that of a sole voter. */
-function mayLoseDisk({ id, log }: GroupReplica): boolean {
+/**
+ * A disk must not be lost while it may be the only one with a committed entry: that of a sole voter, or of
+ * one whose only partner may have begun to remove itself.
+ */
+function mayLoseDisk({ id, log }: GroupReplica, replicas: readonly GroupReplica[]): boolean {
   if (log === undefined) return false;
 
   const { state, applied } = log.replica;
-  const areMembersCommitted = applied.index >= state.membership.index;
-  return areMembersCommitted && state.membership.voters.some((voter) => voter.id !== id);
+  const partners = state.membership.voters.filter((voter) => voter.id !== id);
+  if (applied.index < state.membership.index) return false;
+  if (partners.length !== 1) return partners.length > 1;
+
+  const partner = replicas.find((replica) => replica.id === partners[0]?.id);
+  return partner?.log?.replica.state.membership.isVoter(partner.id) === true;
 }
