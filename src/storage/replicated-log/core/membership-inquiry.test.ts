@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
 
-/** Returns a network of `size` voters that have committed x, and a learner whose responses are lost. */
+/** Returns a network of `size` voters that have committed x, and a learner that has just copied it. */
 function withLearner(size) {
   const addresses = Array.from({ length: size + 1 }, (_, index) => `r${index + 1}`);
   const [leader, learner] = addresses.slice(-2);
@@ -22,7 +22,7 @@ function withLearner(size) {
   return network;
 }
 
-/** Restarts both replicas on their disks, each with the other in its list. */
+/** Restarts all replicas on their disks, each with all others in its list. */
 function restarted(network) {
   const next = new ManuallySteppedRaftNetwork(network.addresses);
   for (const address of next.addresses) {

@@ -26,10 +26,11 @@ export type ReplicaRecoveryStatus =
 /**
  * Raft assumes that disks never lose data. A replica whose disk is torn, corrupt, new or restored from an old
  * copy could vote twice in a term, or help to elect a leader that lacks an entry it had acknowledged. So a
- * starting replica first queries the other voters, who include all holders of its votes and
- * acknowledgements. It then votes only in later terms, and only for a log at least as up to date as the best
- * of theirs (`floor`), until its own log has caught up. Compare Viewstamped Replication Revisited (Liskov and
- * Cowling, 2012, 4.3) and protocol-aware recovery (Alagappan et al., FAST 2018).
+ * starting replica first queries the other voters, who hold its votes and acknowledgements (for those given
+ * to a non-voter, see `election.ts` and `leader-term.ts`). It then votes only in later terms, and only for a
+ * log at least as up to date as the best of theirs (`floor`), until its own log has caught up. Compare
+ * Viewstamped Replication Revisited (Liskov and Cowling, 2012, 4.3) and protocol-aware recovery (Alagappan et
+ * al., FAST 2018).
  *
  * That applies to every start, because a recent copy of a disk can look intact. Evidence of a loss decides
  * only how long the replica waits: without evidence, both a round of queries and the floor time out.
