@@ -11,13 +11,13 @@ let cluster: KvsTestCluster;
 
 afterEach(() => cluster?.stop());
 
-it('replicas stay healthy through 100 rounds of mutated peer messages', async () => {
+it('replicas stay healthy through 1,000 rounds of mutated peer messages', async () => {
   cluster = await KvsTestCluster.start(2);
   const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
   const prng = new Prng(seed);
   const rogue = await RoguePeer.connect({ target: cluster.at(0).address });
   try {
-    for (let round = 0; round < 100; round++) {
+    for (let round = 0; round < 1_000; round++) {
       await sendMutatedMessages(rogue, prng);
       if (round % 20 === 0) await expectHealthyReplicas(cluster);
     }

@@ -38,7 +38,7 @@ export class RoguePeer {
   /** The latest message of each kind. */
   readonly heard = new Map<number, Uint8Array>();
   readonly #links: Links;
-  readonly #link: Link;
+  #link: Link;
 
   /** Resolves once the link is up. */
   static async connect(options: RoguePeerOptions): Promise<RoguePeer> {
@@ -126,10 +126,16 @@ export class RoguePeer {
     return this.epoch;
   }
 
-  /** Closes the link if it is still open, and reconnects. */
+  /** Makes the target close the link if it is still open, and reconnects. */
   async again(): Promise<void> {
-    const { ups } = this;
+    const connection = this.ups;
     this.say(999, Buffer.alloc(1));
+    await until(async () => this.downs >= connection, 'the rogue is cut off', limits.waitMs);
+
+    // The old link would back off for up to 8 s, because its connections keep being closed.
+    this.#link.close();
+    const { ups } = this;
+    this.#link = this.#links.connect(this.#link.address);
     await until(async () => this.ups > ups, 'the rogue comes back', limits.waitMs);
   }
 
