@@ -3,9 +3,9 @@ import { CausalStoreTestCluster, replicaAddressOf } from './testing/cluster.ts';
 
 const joiner = 'r2';
 
-function restart(cluster) {
-  cluster.host(joiner).crash('power');
-  cluster.restart(joiner);
+function restart(cluster, name = joiner) {
+  cluster.host(name).crash('power');
+  cluster.restart(name);
 }
 
 function restartBlank(cluster) {
@@ -32,9 +32,10 @@ function admitted({ size, seed, remover }) {
   cluster.runFor(1_000);
 
   add(cluster);
+  const { node } = cluster.store(joiner).replica.ledger.own;
   const isAdmitted = () => {
     const { presence, binding } = memberAt(cluster, remover);
-    return presence.present && binding.node !== undefined;
+    return presence.present && binding.node === node;
   };
   cluster.until(isAdmitted, 'the admission is known');
   return cluster;
@@ -170,16 +171,60 @@ it('the only replica collects its tombstones after it has removed and added itse
   expect(cluster.tombstonesOf('r1')).toBe(0);
 });
 
-it('a replica that is removed, added and removed while it is cut off stays out', () => {
+it.each([
+  ['keeps running', () => {}],
+  ['restarts', (cluster) => restart(cluster, 'r1')],
+])('a cut-off replica stays out after DELETE, PUT and DELETE at one that %s', (_title, meanwhile) => {
   const cluster = CausalStoreTestCluster.ready(3);
   cluster.changeView('r1', joiner, false);
   const partition = cluster.isolate(joiner);
   cluster.runFor(10_000);
 
   add(cluster);
-  cluster.changeView('r1', joiner, false);
+  meanwhile(cluster);
+  cluster.runFor(3_000);
+  expect(cluster.changeView('r1', joiner, false).kind).toBe('changed');
   partition.mend();
   cluster.runFor(30_000);
 
   expect(memberAt(cluster, 'r1').presence.present).toBe(false);
+});
+
+describe('a replica that is removed on both sides of a partition', () => {
+  /** The later removal names the process before the restart. */
+  function removedTwice() {
+    const cluster = CausalStoreTestCluster.ready(3);
+    const partition = cluster.isolate('r3');
+    restart(cluster);
+    cluster.runFor(5_000);
+    for (const remover of ['r1', 'r3']) {
+      expect(cluster.changeView(remover, joiner, false).kind).toBe('changed');
+      cluster.runFor(1_000);
+    }
+
+    partition.mend();
+    cluster.runFor(30_000);
+    return cluster;
+  }
+
+  it('stays out and says so, although the later removal has missed its restart', () => {
+    const cluster = removedTwice();
+
+    for (const name of ['r1', 'r3']) expect(memberAt(cluster, name).presence.present).toBe(false);
+    expect(cluster.store(joiner).status().problem).toMatch('this replica was removed');
+  });
+
+  it.each([
+    ['is added again', add],
+    ['adds itself', (cluster) => cluster.changeView(joiner, joiner, true)],
+    ['restarts', restart],
+  ])('returns with its writes when it %s', (_way, bringBack) => {
+    const cluster = removedTwice();
+    cluster.put(joiner, 'meanwhile', 1);
+
+    bringBack(cluster);
+    cluster.runFor(3_000);
+
+    for (const name of cluster.names) expect(cluster.get(name, 'meanwhile').kind).toBe('found');
+  });
 });

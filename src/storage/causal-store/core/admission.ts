@@ -10,6 +10,7 @@ import type { PeerReplication } from './exchange.ts';
 import { describeExclusion } from './exclusion.ts';
 import type { JournaledReplicaState } from './ledger.ts';
 import { isLaterChange, type MembershipWriteVersion } from './members.ts';
+import { OwnRemovalNotice } from './own-removal.ts';
 import type { PeerState } from './peer.ts';
 import { nextOriginOf } from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
@@ -34,6 +35,7 @@ const admissionOnly = 0;
  */
 export class ReplicaAdmission {
   readonly #options: ReplicaAdmissionOptions;
+  readonly #removal = new OwnRemovalNotice();
   /** When to report that no peer admits this replica. Undefined while that is not so. */
   #stallReportAtMs: number | undefined;
   #isRestartDue = false;
@@ -52,8 +54,9 @@ export class ReplicaAdmission {
     return [...peers].some(({ isUp, verdict }) => isUp && verdict?.judgement === 'fenced');
   }
 
-  onVerdict(peer: PeerState, nowMs: number): void {
-    const judgement = peer.verdict?.judgement;
+  onVerdict(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): void {
+    peer.verdict = this.#removal.interpret(verdict);
+    const { judgement } = peer.verdict;
     if (judgement === 'fenced' && peer.isReportDue('fenced', nowMs)) {
       this.#report({ type: 'fenced', by: peer.address });
     }
@@ -71,6 +74,7 @@ export class ReplicaAdmission {
 
   /** Ends this replica's removal as a restart would. */
   restart(): void {
+    this.#removal.end();
     this.#isRestartDue = true;
     this.#renewIfDue();
   }

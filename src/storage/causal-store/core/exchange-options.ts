@@ -1,5 +1,5 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import type { ReplicaJoinRequest } from '../messages.ts';
+import type { HandshakeVerdictMessage, ReplicaJoinRequest } from '../messages.ts';
 import type { ReplicaEffect } from './events.ts';
 import type { PeerHandshake } from './handshake.ts';
 import type { JournaledReplicaState } from './ledger.ts';
@@ -12,5 +12,5 @@ export interface PeerReplicationOptions {
   readonly prng: Prng;
   readonly emit: (effect: ReplicaEffect) => void;
   readonly onJoin: (peer: PeerState, join: ReplicaJoinRequest) => void;
-  readonly onVerdict: (peer: PeerState, nowMs: number) => void;
+  readonly onVerdict: (peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number) => void;
 }

@@ -73,11 +73,9 @@ export class PeerReplication {
     return peer;
   }
 
-  /** Discards the state of a peer that is not a member, once it has disconnected. */
+  /** Discards all state about a peer that is not a member, once it has disconnected. */
   forgetStranger(address: string): void {
-    const { members } = this.#options.ledger.state;
-    if (members.get(address) === undefined) this.#peers.delete(address);
-    else if (!members.has(address)) this.#peers.set(address, this.known(address).asFormerMember());
+    if (!this.#options.ledger.state.members.has(address)) this.#peers.delete(address);
   }
 
   sendAhead(sequence: number): void {
@@ -256,8 +254,7 @@ export class PeerReplication {
         break;
       case replicaMessageKinds.verdict:
         if (peer.verdict?.judgement !== 'open') peer.pullAtOnce();
-        peer.verdict = decodeHandshakeVerdict(payload);
-        this.#options.onVerdict(peer, nowMs);
+        this.#options.onVerdict(peer, decodeHandshakeVerdict(payload), nowMs);
         break;
       case replicaMessageKinds.pull:
         this.#onPull(peer, payload);

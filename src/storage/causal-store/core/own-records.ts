@@ -35,7 +35,7 @@ export class OwnRecordWriter {
     this.#ledger.write({ ...this.#head(), kind: 'claim', ...claim });
   }
 
-  /** An operator's change. For a removal, `who` is the incarnation that has to stay out. */
+  /** An operator's change. `who` is the process that has to stay out, or that may return. */
   viewChange(address: string, present: boolean, who: string | undefined): void {
     const { members } = this.#ledger.state;
     const change = { address, present, who, rebinds: false };

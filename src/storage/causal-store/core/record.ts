@@ -80,8 +80,8 @@ export interface MemberChange extends RecordHead {
   readonly address: string;
   readonly present: boolean;
   /**
-   * For an admission, the joining node, or undefined if an operator named only the address. For a removal,
-   * the incarnation that was bound to the address, which is kept out from now on.
+   * For an admission, the joining node. For a removal, the incarnation that was bound to the address, which
+   * is kept out from now on. For an operator's addition, what the removal before it named, if anything.
    */
   readonly who: string | undefined;
   /**

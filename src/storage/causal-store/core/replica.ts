@@ -64,7 +64,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
       prng,
       emit,
       onJoin: (peer, join) => this.#admission.onJoin(peer, join),
-      onVerdict: (peer, nowMs) => this.#admission.onVerdict(peer, nowMs),
+      onVerdict: (peer, verdict, nowMs) => this.#admission.onVerdict(peer, verdict, nowMs),
     });
     this.#ledger = ledger;
     this.#exchange = exchange;

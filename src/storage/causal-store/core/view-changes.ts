@@ -40,7 +40,9 @@ export class ViewChangeHandler {
       return;
     }
 
-    records.viewChange(address, present, present ? undefined : incarnationAt(state, exchange, address));
+    // An addition keeps the removed process's name, because the next removal may come before that has joined.
+    const who = present ? state.members.keptOutAt(address) : incarnationAt(state, exchange, address);
+    records.viewChange(address, present, who);
     clients.completeViewChange(ledger.ownSequence, id, nowMs);
     // The peers accept no record of a removed incarnation, so they would never hear of its return.
     if (isReturn) admission.restart();

@@ -36,7 +36,7 @@ export function liveMembersOf(
     });
 }
 
-/** The incarnation at an address as far as this replica knows, or else the node that was admitted there. */
+/** The incarnation at an address as far as this replica knows, or else the name that is bound to it. */
 export function incarnationAt(
   { members, nodes }: State,
   exchange: PeerReplication,
