@@ -8,10 +8,14 @@ function restart(cluster, name = joiner) {
   cluster.restart(name);
 }
 
+function restartFrom(cluster, name, disk) {
+  cluster.host(name).crash('power');
+  cluster.host(name).replaceDisk(disk);
+  cluster.restart(name);
+}
+
 function restartBlank(cluster) {
-  cluster.host(joiner).crash('power');
-  cluster.host(joiner).replaceDisk(undefined);
-  cluster.restart(joiner);
+  restartFrom(cluster, joiner, undefined);
 }
 
 function add(cluster) {
@@ -227,4 +231,38 @@ describe('a replica that is removed on both sides of a partition', () => {
 
     for (const name of cluster.names) expect(cluster.get(name, 'meanwhile').kind).toBe('found');
   });
+});
+
+it('a removal names the process that it has met, and not the older one of an unaware addition', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.changeView('r1', joiner, false);
+  cluster.runFor(3_000);
+  const withoutAdder = cluster.isolate('r3');
+  restart(cluster);
+  cluster.runFor(5_000);
+  const withoutJoiner = cluster.isolate(joiner);
+  cluster.runFor(10_000);
+  expect(cluster.changeView('r3', joiner, true).kind).toBe('changed');
+  withoutAdder.mend();
+  cluster.runFor(15_000);
+
+  expect(cluster.changeView('r1', joiner, false).kind).toBe('changed');
+  withoutJoiner.mend();
+  cluster.runFor(30_000);
+
+  expect(memberAt(cluster, 'r1').presence.present).toBe(false);
+});
+
+it('a replica whose removal was lost with a disk stays a member when a copy of it starts', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  cluster.changeView('r1', joiner, false);
+  cluster.runFor(3_000);
+  restartFrom(cluster, 'r1', undefined);
+  cluster.runFor(20_000);
+
+  cluster.boot('copy', ['r1', 'copy']);
+  restartFrom(cluster, 'copy', cluster.host(joiner).diskImage());
+  cluster.runFor(30_000);
+
+  expect(cluster.store('r1').view()).toHaveLength(3);
 });

@@ -42,11 +42,13 @@ export function incarnationAt(
   exchange: PeerReplication,
   address: string,
 ): string | undefined {
-  const node = members.get(address)?.binding.node;
-  const current = node === undefined ? undefined : nodes.current(node);
+  const name = members.get(address)?.binding.node;
+  const reported = name === undefined ? undefined : (nodes.current(name) ?? name);
   const peer = exchange.peer(address);
-  // A disconnected peer may have restarted since its last handshake, so the incarnation that other replicas
-  // reported takes precedence.
-  const origin = peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? node ?? peer?.lastOrigin);
-  return origin ?? node;
+
+  // A disconnected peer may have restarted since its last handshake, so what other replicas reported takes
+  // precedence. The incarnation that an addition has kept is no such report.
+  const isKept = name !== undefined && nodes.nodeOf(name) !== undefined;
+  if (peer?.isUp === true || isKept) return peer?.lastOrigin ?? reported;
+  return reported ?? peer?.lastOrigin;
 }
