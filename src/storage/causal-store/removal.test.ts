@@ -266,3 +266,39 @@ it('a replica whose removal was lost with a disk stays a member when a copy of i
 
   expect(cluster.store('r1').view()).toHaveLength(3);
 });
+
+it('a removal names the process that an addition has kept, and not an older one that it has met', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  const withoutRemover = cluster.simulation.partition(['r1'], [joiner]);
+  restart(cluster);
+  cluster.runFor(10_000);
+  const withoutJoiner = cluster.isolate(joiner);
+  for (const present of [false, true]) {
+    expect(cluster.changeView('r3', joiner, present).kind).toBe('changed');
+    cluster.runFor(3_000);
+  }
+
+  expect(cluster.changeView('r1', joiner, false).kind).toBe('changed');
+  withoutRemover.mend();
+  withoutJoiner.mend();
+  cluster.runFor(30_000);
+
+  expect(memberAt(cluster, 'r1').presence.present).toBe(false);
+});
+
+it('a removal names a process that it has met before a copy of its disk gave up the address', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  cluster.simulation.host('copy');
+  const partition = cluster.simulation.partition([joiner], ['r1', 'copy']);
+  cluster.runFor(100);
+  cluster.boot('copy', ['r1', 'copy']);
+  restartFrom(cluster, 'copy', cluster.host(joiner).diskImage());
+  cluster.runFor(15_000);
+
+  expect(cluster.changeView('r1', joiner, true).kind).toBe('changed');
+  expect(cluster.changeView('r1', joiner, false).kind).toBe('changed');
+  partition.mend();
+  cluster.runFor(30_000);
+
+  expect(memberAt(cluster, 'r1').presence.present).toBe(false);
+});

@@ -73,9 +73,11 @@ export class PeerReplication {
     return peer;
   }
 
-  /** Discards all state about a peer that is not a member, once it has disconnected. */
+  /** Discards the state of a peer that is not a member, once it has disconnected. */
   forgetStranger(address: string): void {
-    if (!this.#options.ledger.state.members.has(address)) this.#peers.delete(address);
+    const { members } = this.#options.ledger.state;
+    if (members.get(address) === undefined) this.#peers.delete(address);
+    else if (!members.has(address)) this.#peers.set(address, this.known(address).asFormerMember());
   }
 
   sendAhead(sequence: number): void {

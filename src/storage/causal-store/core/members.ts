@@ -44,7 +44,7 @@ export interface AddressToNodeBinding {
   /**
    * For a member, the node bound to its address; undefined means that a replica there must join first, unless
    * the address was in the initial member list. For a removed member, the incarnation that was removed, or
-   * its node id if it was still joining. An addition keeps that name until a node joins.
+   * its node id if it was still joining. An addition keeps that incarnation until a node joins.
    */
   readonly node: string | undefined;
   readonly by: MembershipWriteVersion;
@@ -91,11 +91,6 @@ export class ReplicatedMembership {
   isRemovedByOperator(address: string): boolean {
     const member = this.#members.get(address);
     return member !== undefined && isMemberRemovedByOperator(member);
-  }
-
-  /** The process that an operator's removal keeps out. */
-  keptOutAt(address: string): string | undefined {
-    return this.isRemovedByOperator(address) ? this.#members.get(address)?.binding.node : undefined;
   }
 
   /** The members as they would be without the initial list: present from a start on, or unknown. */

@@ -81,7 +81,7 @@ export interface MemberChange extends RecordHead {
   readonly present: boolean;
   /**
    * For an admission, the joining node. For a removal, the incarnation that was bound to the address, which
-   * is kept out from now on. For an operator's addition, what the removal before it named, if anything.
+   * is kept out from now on. For an operator's addition, the incarnation that was removed, if it is known.
    */
   readonly who: string | undefined;
   /**

@@ -4,7 +4,7 @@ import type { MembershipChangeRequest, ReplicaEffect, ViewChangeResult } from '.
 import type { PeerReplication } from './exchange.ts';
 import type { JournaledReplicaState } from './ledger.ts';
 import type { OwnRecordWriter } from './own-records.ts';
-import { incarnationAt } from './view.ts';
+import { incarnationAt, removedIncarnationAt } from './view.ts';
 
 export interface ViewChangeHandlerOptions {
   readonly ledger: JournaledReplicaState;
@@ -41,7 +41,7 @@ export class ViewChangeHandler {
     }
 
     // An addition keeps the removed process's name, because the next removal may come before that has joined.
-    const who = present ? state.members.keptOutAt(address) : incarnationAt(state, exchange, address);
+    const who = present ? removedIncarnationAt(state, address) : incarnationAt(state, exchange, address);
     records.viewChange(address, present, who);
     clients.completeViewChange(ledger.ownSequence, id, nowMs);
     // The peers accept no record of a removed incarnation, so they would never hear of its return.

@@ -43,12 +43,23 @@ export function incarnationAt(
   address: string,
 ): string | undefined {
   const name = members.get(address)?.binding.node;
-  const reported = name === undefined ? undefined : (nodes.current(name) ?? name);
   const peer = exchange.peer(address);
+  const met = peer?.lastOrigin;
+  if (name === undefined) return met;
+
+  const reported = nodes.current(name) ?? name;
+  if (met === undefined) return reported;
+  if (peer?.isUp === true) return met;
 
   // A disconnected peer may have restarted since its last handshake, so what other replicas reported takes
-  // precedence. The incarnation that an addition has kept is no such report.
-  const isKept = name !== undefined && nodes.nodeOf(name) !== undefined;
-  if (peer?.isUp === true || isKept) return peer?.lastOrigin ?? reported;
-  return reported ?? peer?.lastOrigin;
+  // precedence. Only the incarnation that an addition has kept can be the older one.
+  const keptStamp = nodes.startStampOf(name);
+  const metStamp = nodes.startStampOf(met) ?? Number.POSITIVE_INFINITY;
+  return keptStamp !== undefined && keptStamp < metStamp ? met : reported;
+}
+
+/** The incarnation that was removed from an address, if its start is known here. */
+export function removedIncarnationAt({ members, nodes }: State, address: string): string | undefined {
+  const name = members.isRemovedByOperator(address) ? members.get(address)?.binding.node : undefined;
+  return name !== undefined && nodes.nodeOf(name) !== undefined ? name : undefined;
 }
