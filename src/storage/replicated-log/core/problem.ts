@@ -107,7 +107,7 @@ function describeMissingLeader({ state, recovery, linked, misplaced }: ReplicaCi
 
   return (
     'This replica reaches a majority, but hears from no leader. If this lasts, read the status of the ' +
-    'others: they may be waiting for a missing replica, or have removed this one.'
+    'others: they may be waiting for a missing replica, or have removed or replaced this one.'
   );
 }
 
