@@ -103,7 +103,9 @@ describe('a removed replica', () => {
   }
 
   it('refuses to remove a member', () => {
-    expect(withRemovedThird().changeView('r3', 'r1', false)).toEqual({ kind: 'refused', why: 'busy' });
+    const result = withRemovedThird().changeView('r3', 'r1', false);
+
+    expect(result).toEqual({ kind: 'refused', why: 'busy', cause: 'outsider' });
   });
 
   it.each(['r1', 'r3'])('returns with its writes when it is added at %s', (at) => {

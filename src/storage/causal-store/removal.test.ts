@@ -302,3 +302,20 @@ it('a removal names a process that it has met before a copy of its disk gave up 
 
   expect(memberAt(cluster, 'r1').presence.present).toBe(false);
 });
+
+it('two replicas that have removed each other say how to join again, and do', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  const partition = cluster.isolate(joiner);
+  cluster.changeView('r1', joiner, false);
+  cluster.changeView(joiner, 'r1', false);
+  partition.mend();
+  add(cluster);
+  cluster.runFor(10_000);
+  expect(cluster.store(joiner).status().problem).toMatch(`has removed ${replicaAddressOf('r1')}`);
+
+  cluster.changeView(joiner, 'r1', true);
+  cluster.put(joiner, 'key', 1);
+  cluster.runFor(10_000);
+
+  expect(cluster.get('r1', 'key').kind).toBe('found');
+});

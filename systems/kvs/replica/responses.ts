@@ -20,6 +20,7 @@ const texts = {
     '{"error":"The store has reached its quota: nothing was changed. Delete keys, or raise QUOTA_MIB"}',
   'first-copy':
     '{"error":"This replica is still copying the data; try again later, or at another replica"}',
+  outsider: '{"error":"This replica is removed or still joining: nothing was changed; ask a member"}',
 } as const;
 
 /** Sends the store's results as HTTP responses. A standalone store sends no metadata. */
@@ -84,7 +85,7 @@ export class KvsResponseSender {
 export function sendWriteRefusedResponse(
   reply: DirectReply,
   why: 'full' | 'busy',
-  cause?: 'quota' | 'first-copy',
+  cause?: 'quota' | 'first-copy' | 'outsider',
 ): void {
   const text = texts[cause ?? why];
   if (why === 'full') sendLater(reply, 507, limits.fullRetryAfterS, text);

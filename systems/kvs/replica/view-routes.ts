@@ -79,7 +79,7 @@ function noAddress(): HoldfastError {
   return new HoldfastError('invalid_argument', `A socket address is ${addressFormatHint}`);
 }
 
-function refuse(reply: FastifyReply, { why }: Extract<ViewChangeResult, { kind: 'refused' }>): void {
-  if (why !== 'too-many') sendWriteRefusedResponse(reply, why);
+function refuse(reply: FastifyReply, { why, cause }: Extract<ViewChangeResult, { kind: 'refused' }>): void {
+  if (why !== 'too-many') sendWriteRefusedResponse(reply, why, cause);
   else sendJson(reply, 409, '{"error":"The view has as many replicas as it may have: remove one first"}');
 }

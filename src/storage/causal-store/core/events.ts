@@ -55,7 +55,8 @@ export type ViewChangeResult =
   | { readonly kind: 'unchanged' }
   /** The write is queued for a stalled disk, and may still take effect. */
   | { readonly kind: 'unsettled' }
-  | { readonly kind: 'refused'; readonly why: 'full' | 'busy' | 'too-many' };
+  /** An `outsider` is removed or still joining, and cannot remove a member. */
+  | { readonly kind: 'refused'; readonly why: 'full' | 'busy' | 'too-many'; readonly cause?: 'outsider' };
 
 interface Time {
   /** The monotonic clock. */

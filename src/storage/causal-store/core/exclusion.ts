@@ -18,6 +18,9 @@ export function describeExclusion(exchange: PeerReplication): string | undefined
   if (refusing.verdict?.judgement === 'foreign') {
     return `${refusing.address} belongs to another store or protocol version. Check the members' addresses.`;
   }
+  if (refusing.judgement === 'fenced') {
+    return `This replica has removed ${refusing.address}. To join it again, add it to the view here.`;
+  }
   return (
     `${refusing.address} accepts no records from this replica until it has admitted it. ` +
     'If this lasts, check that both have free disk space, and read the log of that replica.'

@@ -50,3 +50,14 @@ it('restarts the stall timer when tombstones are collected', () => {
   ledger.state.apply(testWriteRecord('b3', { value: undefined, key: 'l' }));
   expect([isStuck(limits.nudgeMs), isStuck(2 * limits.nudgeMs)]).toEqual([false, true]);
 });
+
+it('warns of an absent member only once the members have had time to connect', () => {
+  const { collection, reports } = collectionWith(tombstone);
+  const alone = () => ['a:1'];
+
+  for (const nowMs of [0, limits.graceMs - 1]) collection.warnOfHeld(nowMs, alone);
+  expect(reports).toEqual([]);
+
+  collection.warnOfHeld(limits.graceMs, alone);
+  expect(reports).toMatchObject([{ report: { type: 'collection-held', by: 'b:1' } }]);
+});

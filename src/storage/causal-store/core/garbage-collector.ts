@@ -11,7 +11,7 @@ export interface ReplicaGarbageCollectorOptions {
 /** Collects the data that was kept only for lagging members: tombstones, and records to forward. */
 export class ReplicaGarbageCollector {
   readonly #options: ReplicaGarbageCollectorOptions;
-  #warnAtMs = 0;
+  #warnAtMs: number | undefined;
   /**
    * When to force a progress report, which announces what this replica has applied so that tombstones can be
    * collected. Undefined while there are no tombstones to collect.
@@ -75,6 +75,8 @@ export class ReplicaGarbageCollector {
    * Warns periodically that tombstones are retained for a member that this replica does not consider alive.
    */
   warnOfHeld(nowMs: number, view: () => readonly string[]): void {
+    // At a start, the members have yet to connect.
+    this.#warnAtMs ??= nowMs + limits.graceMs;
     if (nowMs < this.#warnAtMs) return;
     this.#warnAtMs = nowMs + limits.warnEveryMs;
     const { ledger, emit } = this.#options;

@@ -58,7 +58,7 @@ export class ViewChangeHandler {
 
     // An outsider does not know which incarnation a removal has to name.
     const isOutsider = isJoining() || (admission.isFenced && !exchange.hasOpen);
-    if (!present && isOutsider) return { kind: 'refused', why: 'busy' };
+    if (!present && isOutsider) return { kind: 'refused', why: 'busy', cause: 'outsider' };
 
     if (members.has(address) === present && !isReturn) return { kind: 'unchanged' };
     if (present && !members.hasRoomFor(address)) return { kind: 'refused', why: 'too-many' };
