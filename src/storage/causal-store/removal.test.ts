@@ -319,3 +319,17 @@ it('two replicas that have removed each other say how to join again, and do', ()
 
   expect(cluster.get('r1', 'key').kind).toBe('found');
 });
+
+it('a removed replica that adds itself while it is cut off returns', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.changeView('r1', joiner, false);
+  cluster.runFor(1_000);
+  const partition = cluster.isolate(joiner);
+  cluster.runFor(15_000);
+
+  expect(cluster.changeView(joiner, joiner, true).kind).toBe('changed');
+  partition.mend();
+  cluster.runFor(10_000);
+
+  expect(cluster.store('r1').view()).toHaveLength(3);
+});

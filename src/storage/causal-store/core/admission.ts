@@ -54,6 +54,12 @@ export class ReplicaAdmission {
     return [...peers].some(({ isUp, verdict }) => isUp && verdict?.judgement === 'fenced');
   }
 
+  /** Whether this replica knows that it was removed, also while it reaches no peer that says so. */
+  get isRemoved(): boolean {
+    const { state, own } = this.#options.ledger;
+    return this.isFenced || this.#removal.isRemoved || !state.members.has(own.address);
+  }
+
   onVerdict(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): void {
     peer.verdict = this.#removal.interpret(verdict);
     const { judgement } = peer.verdict;

@@ -10,6 +10,10 @@ export class OwnRemovalNotice {
   #latest: MembershipWriteVersion | undefined;
   #isRemoved = false;
 
+  get isRemoved(): boolean {
+    return this.#isRemoved;
+  }
+
   /** Returns the verdict as it applies to this process. */
   interpret(verdict: HandshakeVerdictMessage): HandshakeVerdictMessage {
     const { judgement, listed, presenceBy } = verdict;

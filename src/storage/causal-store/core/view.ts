@@ -52,7 +52,7 @@ export function incarnationAt(
   if (peer?.isUp === true) return met;
 
   // A disconnected peer may have restarted since its last handshake, so what other replicas reported takes
-  // precedence. Only the incarnation that an addition has kept can be the older one.
+  // precedence. An addition reports no news, so its incarnation counts only if it started later.
   const keptStamp = nodes.startStampOf(name);
   const metStamp = nodes.startStampOf(met) ?? Number.POSITIVE_INFINITY;
   return keptStamp !== undefined && keptStamp < metStamp ? met : reported;
