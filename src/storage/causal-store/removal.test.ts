@@ -259,6 +259,7 @@ it('a replica whose removal was lost with a disk stays a member when a copy of i
   cluster.runFor(3_000);
   restartFrom(cluster, 'r1', undefined);
   cluster.runFor(20_000);
+  expect(cluster.changeView(joiner, joiner, true).kind).toBe('unchanged');
 
   cluster.boot('copy', ['r1', 'copy']);
   restartFrom(cluster, 'copy', cluster.host(joiner).diskImage());
@@ -320,13 +321,14 @@ it('two replicas that have removed each other say how to join again, and do', ()
   expect(cluster.get('r1', 'key').kind).toBe('found');
 });
 
-it('a removed replica that adds itself while it is cut off returns', () => {
+it('a removed replica that is cut off removes nobody, and returns if it adds itself', () => {
   const cluster = CausalStoreTestCluster.ready(3);
   cluster.changeView('r1', joiner, false);
   cluster.runFor(1_000);
   const partition = cluster.isolate(joiner);
   cluster.runFor(15_000);
 
+  expect(cluster.changeView(joiner, 'r3', false).kind).toBe('refused');
   expect(cluster.changeView(joiner, joiner, true).kind).toBe('changed');
   partition.mend();
   cluster.runFor(10_000);

@@ -48,16 +48,11 @@ export class ReplicaAdmission {
     this.#options = options;
   }
 
-  /** Whether a connected peer says that this replica was removed. */
+  /** Whether a peer says that this replica was removed. One that is down counts until a later addition. */
   get isFenced(): boolean {
     const { peers } = this.#options.exchange;
-    return [...peers].some(({ isUp, verdict }) => isUp && verdict?.judgement === 'fenced');
-  }
-
-  /** Whether this replica knows that it was removed, also while it reaches no peer that says so. */
-  get isRemoved(): boolean {
-    const { state, own } = this.#options.ledger;
-    return this.isFenced || this.#removal.isRemoved || !state.members.has(own.address);
+    const fencing = [...peers].filter(({ verdict }) => verdict?.judgement === 'fenced');
+    return fencing.some(({ isUp }) => isUp || this.#removal.isRemoved);
   }
 
   onVerdict(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): void {

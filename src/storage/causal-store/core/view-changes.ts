@@ -31,7 +31,8 @@ export class ViewChangeHandler {
     const { ledger, exchange, admission, clients, records, emit } = this.#options;
     const { id, address, present } = change;
     const { state, own } = ledger;
-    const isReturn = present && address === own.address && admission.isRemoved;
+    const isReturn =
+      present && address === own.address && (admission.isFenced || !state.members.has(address));
 
     const answer = this.#answerWithoutRecord(change, isReturn, refusing);
     if (answer !== undefined) {
