@@ -14,9 +14,9 @@ const introduction = `# Commands
 \`npx holdfast\` works in a clone, and in a project that has [installed Holdfast](../guides/install.md).
 Anywhere else it would fetch an unrelated package.
 
-Each command takes \`--help\`, \`--config <file>\` and \`--data <folder>\`. Put the last two before a system's name.
-By default, the config is the nearest \`holdfast.config.ts\`, and the data is in \`.holdfast\` beside it.
-The exit code is 0 for success, 1 for a failure, and 2 for a wrong command line.`;
+Each command takes \`--help\`, \`--config <file>\` and \`--data <folder>\`. Put the last two before a
+system's name. By default, the config is the nearest \`holdfast.config.ts\`, and the data is in \`.holdfast\`
+beside it. The exit code is 0 for success, 1 for a failure, and 2 for a wrong command line.`;
 
 type Rows = readonly (readonly [code: string, meaning: string])[];
 
