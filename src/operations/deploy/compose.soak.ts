@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { Podman, repositoryRoot, runProgram } from './testing/podman.ts';
-import { ExampleSystemsClient, longPollOptions } from './testing/visit.ts';
+import { ExampleSystemsClient } from './testing/visit.ts';
 
 const podman = new Podman();
 const file = join(repositoryRoot, 'compose.yaml');
@@ -79,7 +79,7 @@ beforeAll(async () => {
   for (const engine of ['postgres', 'redis'] as const) await podman.standIn(engine);
   api = podman.serve();
   place();
-  await vi.waitFor(() => compose(['down', '-v']), longPollOptions);
+  await vi.waitFor(() => compose(['down', '-v']), { timeout: 60_000, interval: 500 });
 }, 900_000);
 
 afterEach(async ({ task }) => {
