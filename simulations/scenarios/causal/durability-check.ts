@@ -62,6 +62,16 @@ export class DurabilityCheck {
     return undefined;
   }
 
+  /** Whether the key has a value although the replica has applied a later delete of it. */
+  outlivesDelete(key: string, state: State): boolean {
+    const held = state.table.get(key);
+    if (held?.value === undefined) return false;
+
+    return (this.#writesOfKey.get(key) ?? []).some(
+      ({ write }) => write.value === undefined && isEarlier(held, write) && state.covers(write),
+    );
+  }
+
   /** Returns the guarantee, if any, that the replicas' final state violates. */
   broken(state: State): string | undefined {
     for (const { token, by, copies, atMs } of this.#acknowledged) {

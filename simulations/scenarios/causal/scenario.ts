@@ -1,4 +1,4 @@
-import { decodeToken, openCausalStore, versionOf, type Write } from 'holdfast/causal-store';
+import { decodeToken, openCausalStore, type State, versionOf, type Write } from 'holdfast/causal-store';
 import { CausalHistory, checkCausal, type ReplicaState, ReplicasChecker } from 'holdfast/checkers';
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
@@ -56,6 +56,8 @@ class CausalSubject implements Subject {
   readonly #operator: CausalOperator;
   /** Whether an operator or a lost disk can put a replica outside its peers' store in this run. */
   readonly #hasJoins: boolean;
+  /** Whether a read has returned a value that outlived a later delete. */
+  #hasReadSurvivor = false;
   #values = 0;
   #events = 0;
   #problem: string | undefined;
@@ -100,6 +102,7 @@ class CausalSubject implements Subject {
           onAcknowledged: (write) => this.#promises.made(write),
           onBreach: (what) => this.#fail(what),
           onToken: (before, after) => this.#onToken(before, after),
+          onFound: (key, state) => this.#onFound(key, state),
           freshKeys,
           collected: this.#collected,
           nextValue: () => `v${++this.#values}`,
@@ -185,8 +188,16 @@ class CausalSubject implements Subject {
     this.#problem ??= what;
   }
 
+  #onFound(key: string, state: State): void {
+    this.#hasReadSurvivor ||= this.#hasJoins && this.#promises.outlivesDelete(key, state);
+  }
+
+  /**
+   * A value that outlives a later delete wins against the timestamps, which still decide the other keys. So
+   * once a client has read one, each key has an order of its own.
+   */
   #inconsistent(): string | undefined {
-    const verdict = checkCausal(this.#history);
+    const verdict = checkCausal(this.#history, { order: this.#hasReadSurvivor ? 'per-key' : 'global' });
     return verdict.ok ? undefined : verdict.violation.lines.join('\n');
   }
 

@@ -1,4 +1,4 @@
-import { decodeToken, type StoreResult, type Write } from 'holdfast/causal-store';
+import { decodeToken, type State, type StoreResult, type Write } from 'holdfast/causal-store';
 import type { CausalHistory } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
 import { AvailabilityCheck } from './availability-check.ts';
@@ -28,6 +28,8 @@ export interface CausalClientSessionOptions {
   readonly onBreach: (what: string) => void;
   /** Called with a client's previous causal token and each new token that it receives. */
   readonly onToken: (before: string, after: string) => void;
+  /** Called when a replica in this state returns the key's value. */
+  readonly onFound: (key: string, state: State) => void;
   readonly nextValue: () => string;
   /** The keys that were new when a client wrote them. All sessions add to this list. */
   readonly freshKeys: string[];
@@ -123,6 +125,7 @@ export class CausalClientSession {
       const done = (result: StoreResult): void => {
         const atMs = simulation.nowMs;
         tell(result);
+        if (result.kind === 'found') this.#options.onFound(operation.key, answering.replica.ledger.state);
         if (!isSettled) this.#allowForCollectedDeletes(operation.key, result, replica);
         simulation.after(simulation.prng.fraction() * 2, () => settle(result, atMs));
       };

@@ -1,4 +1,9 @@
-export { type CausalVerdict, type CausalViolation, checkCausal } from './causal/check.ts';
+export {
+  type CausalCheckOptions,
+  type CausalVerdict,
+  type CausalViolation,
+  checkCausal,
+} from './causal/check.ts';
 export { CausalHistory, type CausalOperation } from './causal/history.ts';
 export type { ViolationKind } from './causal/kind.ts';
 export type { Mark } from './causal/recorder.ts';

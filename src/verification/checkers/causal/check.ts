@@ -8,7 +8,7 @@ import { ViolationExplainer } from './explanation.ts';
 import { findFinalStateDivergence } from './finals.ts';
 import { OperationOrderGraph } from './graph.ts';
 import type { CausalHistory } from './history.ts';
-import { inferWriteOrderEdges } from './inference.ts';
+import { inferWriteOrderEdges, splitEdgesByKey } from './inference.ts';
 import { elementAt, noOperationIndex } from './ints.ts';
 import { type ViolationKind, violationDescriptions, violationKindOf } from './kind.ts';
 import { SessionOrderedHistory } from './layout.ts';
@@ -28,13 +28,21 @@ export interface CausalViolation {
   readonly lines: readonly string[];
 }
 
+export interface CausalCheckOptions {
+  /**
+   * Whether one order of all writes must explain the reads, which is the default, or each key may have its
+   * own. Causality holds across keys in both cases. `per-key` takes a pass over the history for each key.
+   */
+  readonly order?: 'global' | 'per-key';
+}
+
 /**
  * Checks a history for causal consistency with one order of writes for all clients (causal convergence). Time
  * and memory are proportional to operations times sessions. A not-found read without a delete id may take
  * time quadratic in the number of sessions, over several passes. Throws `resource_exhausted` if the vector
  * clocks exceed limits.ts.
  */
-export function checkCausal(history: CausalHistory): CausalVerdict {
+export function checkCausal(history: CausalHistory, options: CausalCheckOptions = {}): CausalVerdict {
   const layout = new SessionOrderedHistory(history);
   const { source, bad } = computeReadsFrom(layout);
   const graph = new OperationOrderGraph(layout, source);
@@ -54,13 +62,17 @@ export function checkCausal(history: CausalHistory): CausalVerdict {
   const { unsettled } = settled;
   for (const [index, read] of unsettled.entries()) source[read] = layout.count + index;
   const inferred = inferWriteOrderEdges(layout, source, clocks, acknowledged, unsettled);
-  const saturated = new OperationOrderGraph(layout, source, unsettled, inferred);
-  const cycle = findCycle(saturated);
-  if (cycle === undefined) return { ok: true };
+  const orders = options.order === 'per-key' ? splitEdgesByKey(layout, inferred) : [inferred];
+  for (const edges of orders) {
+    const saturated = new OperationOrderGraph(layout, source, unsettled, edges);
+    const cycle = findCycle(saturated);
+    if (cycle === undefined) continue;
 
-  const evidence =
-    findStaleRead(saturated, inferred, clocks) ?? findWriteOrderCycle(saturated, inferred, cycle);
-  return violated(saturated, must(evidence, 'the evidence of a cycle'));
+    const evidence =
+      findStaleRead(saturated, edges, clocks) ?? findWriteOrderCycle(saturated, edges, cycle);
+    return violated(saturated, must(evidence, 'the evidence of a cycle'));
+  }
+  return { ok: true };
 }
 
 function violated(graph: OperationOrderGraph, evidence: ViolationEvidence): CausalVerdict {

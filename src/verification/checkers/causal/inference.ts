@@ -33,7 +33,7 @@ export function inferWriteOrderEdges(
   unsettled: Int32Array,
 ): InferredWriteOrderEdges {
   const { count } = layout;
-  const inferred = { from: new IntList(), to: new IntList(), read: new IntList() };
+  const inferred = emptyEdges();
   const unknown = writesWithUnknownOutcome(layout, source);
   const inPast = unsettled.filter((read) => !layout.isFinal(read));
   const seenDeletes = new WriteVisibilityIndex(layout, inPast, source);
@@ -88,6 +88,27 @@ export function inferWriteOrderEdges(
     orderBefore(unknown, key, reads);
   });
   return inferred;
+}
+
+export function splitEdgesByKey(
+  layout: SessionOrderedHistory,
+  inferred: InferredWriteOrderEdges,
+): Iterable<InferredWriteOrderEdges> {
+  const edgesOfKey = new Map<number, InferredWriteOrderEdges>();
+  for (const [index, read] of inferred.read.view().entries()) {
+    const key = elementAt(layout.key, read);
+    const edges = edgesOfKey.get(key) ?? emptyEdges();
+    edgesOfKey.set(key, edges);
+
+    edges.from.push(inferred.from.at(index));
+    edges.to.push(inferred.to.at(index));
+    edges.read.push(read);
+  }
+  return edgesOfKey.values();
+}
+
+function emptyEdges(): InferredWriteOrderEdges {
+  return { from: new IntList(), to: new IntList(), read: new IntList() };
 }
 
 /**
