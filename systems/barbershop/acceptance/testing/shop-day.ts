@@ -314,12 +314,15 @@ async function workOnPhone({ barber }) {
   await barber.press('New booking');
   await barber.tick('Haircut');
   await barber.press('Add booking');
+  // The walk-in shortens the finished visit, and the shop refuses a change of its former version.
+  await page.getByRole('button', { name: /^Walk-in/ }).waitFor();
 
   await barber.press(/^Nils Berg.*Completed/);
   await barber.press('Change');
   await barber.inspect('change', 'Length (min)');
   await barber.submit({ Price: '12,50' }, 'Save changes');
   await barber.press(/^Nils Berg.*Completed/);
+  await barber.sees('€12.50');
   await barber.press('Undo completion');
   await barber.sees('overlaps another');
   await page.goBack();
