@@ -62,13 +62,14 @@ export class DurabilityCheck {
     return undefined;
   }
 
-  /** Whether the key has a value although the replica has applied a later delete of it. */
-  outlivesDelete(key: string, state: State): boolean {
+  /** Returns the deletes that the replica has applied, and that are later than the key's value. */
+  outlivedDeletes(key: string, state: State): Write[] {
     const held = state.table.get(key);
-    if (held?.value === undefined) return false;
+    if (held?.value === undefined) return [];
 
-    return (this.#writesOfKey.get(key) ?? []).some(
-      ({ write }) => write.value === undefined && isEarlier(held, write) && state.covers(write),
+    const writes = (this.#writesOfKey.get(key) ?? []).map(({ write }) => write);
+    return writes.filter(
+      (write) => write.value === undefined && isEarlier(held, write) && state.covers(write),
     );
   }
 

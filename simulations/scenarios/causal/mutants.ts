@@ -8,6 +8,7 @@ export const causalCheckFailureTexts = {
   'causal closure': ', which it needs',
   'equal vectors, equal states': 'hold different things',
   'forgotten deletes stay': ', again as of ',
+  'later deletes win': ' outlives a later delete ',
   'monotone tokens': 'covers the token',
   durability: ' is lost: ',
   'removals stay': ' is undone',
@@ -49,6 +50,16 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     file: 'core/replica.ts',
     from: 'origin: newId(),\n      address,',
     to: 'origin: was?.origin ?? newId(),\n      address,',
+  },
+  {
+    name: 'value-beats-tombstone',
+    bug: 'in a merge, a value beats a later tombstone',
+    foundBy: 'later deletes win',
+    file: 'core/merge.ts',
+    from: 'return isLater(one, other) ? one : other;',
+    to: `if (one.value === undefined && other.value !== undefined) return other;
+  if (other.value === undefined && one.value !== undefined) return one;
+  return isLater(one, other) ? one : other;`,
   },
   {
     name: 'token-entry-dropped',

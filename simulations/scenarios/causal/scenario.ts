@@ -1,5 +1,11 @@
 import { decodeToken, openCausalStore, type State, versionOf, type Write } from 'holdfast/causal-store';
-import { CausalHistory, checkCausal, type ReplicaState, ReplicasChecker } from 'holdfast/checkers';
+import {
+  CausalHistory,
+  checkCausal,
+  checkCausalPerKey,
+  type ReplicaState,
+  ReplicasChecker,
+} from 'holdfast/checkers';
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { randomGroupFault } from '../group-fault-schedule.ts';
@@ -56,7 +62,7 @@ class CausalSubject implements Subject {
   readonly #operator: CausalOperator;
   /** Whether an operator or a lost disk can put a replica outside its peers' store in this run. */
   readonly #hasJoins: boolean;
-  /** Whether a read has returned a value that outlived a later delete. */
+  /** Whether a read has returned a value that outlived a later, collected delete. */
   #hasReadSurvivor = false;
   #values = 0;
   #events = 0;
@@ -189,15 +195,23 @@ class CausalSubject implements Subject {
   }
 
   #onFound(key: string, state: State): void {
-    this.#hasReadSurvivor ||= this.#hasJoins && this.#promises.outlivesDelete(key, state);
+    const outlived = this.#promises.outlivedDeletes(key, state);
+    if (outlived.length === 0) return;
+
+    const isCollected = ({ origin, sequence }: Write): boolean =>
+      this.#collected.some(
+        ({ tombstone }) => tombstone.origin === origin && tombstone.sequence === sequence,
+      );
+    if (outlived.some(isCollected)) this.#hasReadSurvivor = true;
+    else this.#fail(`the value of ${key} outlives a later delete that no replica has collected`);
   }
 
   /**
    * A value that outlives a later delete wins against the timestamps, which still decide the other keys. So
-   * once a client has read one, each key has an order of its own.
+   * once a client has read one, no order across keys is expected.
    */
   #inconsistent(): string | undefined {
-    const verdict = checkCausal(this.#history, { order: this.#hasReadSurvivor ? 'per-key' : 'global' });
+    const verdict = this.#hasReadSurvivor ? checkCausalPerKey(this.#history) : checkCausal(this.#history);
     return verdict.ok ? undefined : verdict.violation.lines.join('\n');
   }
 

@@ -48,6 +48,31 @@ describe.each([1, 2, 3])('with seed %i', (seed) => {
     expect(cluster.get('r1', 'new', token).kind).toBe('found');
   });
 
+  it('drops a value everywhere that outlived a delete on one side, and lost to it on the other', () => {
+    const cluster = CausalStoreTestCluster.ready(2, { seed });
+    cluster.put('r1', 'key', 1, '', 2);
+    const joins = [split(cluster, ['r1'], ['r3']), split(cluster, ['r2'], ['r4'])];
+    const cuts = [split(cluster, ['r1'], ['r4']), split(cluster, ['r2'], ['r3'])];
+    cluster.boot('r3', ['r1', 'r3', 'r4']);
+    startNew(cluster, 'r4', ['r2', 'r3', 'r4']);
+    cluster.put('r3', 'key', 2, '', 2);
+    cluster.runFor(1_000);
+    // Both members get the tombstone, and only r1 collects it.
+    cluster.delete('r1', 'key');
+    cluster.runFor(20);
+    cuts.push(split(cluster, ['r1'], ['r2']), split(cluster, ['r3'], ['r4']));
+    cluster.changeView('r1', 'r2', false);
+    cluster.until(() => cluster.tombstonesOf('r1') === 0, 'the tombstone is collected', 60_000);
+
+    for (const partition of joins) partition.mend();
+    cluster.runFor(20_000);
+    expect(['r1', 'r2'].map((name) => cluster.get(name, 'key').kind)).toEqual(['found', 'absent']);
+
+    for (const partition of cuts) partition.mend();
+    cluster.changeView('r1', 'r2', true);
+    expectOneStore(cluster, ['r1', 'r2', 'r3', 'r4'], []);
+  });
+
   it('brings no deleted key back through a newcomer that has copied a removed replica', () => {
     const cluster = CausalStoreTestCluster.ready(2, { seed });
     cluster.put('r1', 'deleted', 1, '', 2);

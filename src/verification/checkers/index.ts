@@ -1,8 +1,8 @@
 export {
-  type CausalCheckOptions,
   type CausalVerdict,
   type CausalViolation,
   checkCausal,
+  checkCausalPerKey,
 } from './causal/check.ts';
 export { CausalHistory, type CausalOperation } from './causal/history.ts';
 export type { ViolationKind } from './causal/kind.ts';

@@ -28,21 +28,25 @@ export interface CausalViolation {
   readonly lines: readonly string[];
 }
 
-export interface CausalCheckOptions {
-  /**
-   * Whether one order of all writes must explain the reads, which is the default, or each key may have its
-   * own. Causality holds across keys in both cases. `per-key` takes a pass over the history for each key.
-   */
-  readonly order?: 'global' | 'per-key';
-}
-
 /**
  * Checks a history for causal consistency with one order of writes for all clients (causal convergence). Time
  * and memory are proportional to operations times sessions. A not-found read without a delete id may take
  * time quadratic in the number of sessions, over several passes. Throws `resource_exhausted` if the vector
  * clocks exceed limits.ts.
  */
-export function checkCausal(history: CausalHistory, options: CausalCheckOptions = {}): CausalVerdict {
+export function checkCausal(history: CausalHistory): CausalVerdict {
+  return check(history, 'global');
+}
+
+/**
+ * Like `checkCausal`, but each key may have its own order of writes. Causality still holds across keys. It
+ * takes a pass over the history for each key, and reports a violation of the first key that has one.
+ */
+export function checkCausalPerKey(history: CausalHistory): CausalVerdict {
+  return check(history, 'per-key');
+}
+
+function check(history: CausalHistory, order: 'global' | 'per-key'): CausalVerdict {
   const layout = new SessionOrderedHistory(history);
   const { source, bad } = computeReadsFrom(layout);
   const graph = new OperationOrderGraph(layout, source);
@@ -62,7 +66,7 @@ export function checkCausal(history: CausalHistory, options: CausalCheckOptions 
   const { unsettled } = settled;
   for (const [index, read] of unsettled.entries()) source[read] = layout.count + index;
   const inferred = inferWriteOrderEdges(layout, source, clocks, acknowledged, unsettled);
-  const orders = options.order === 'per-key' ? splitEdgesByKey(layout, inferred) : [inferred];
+  const orders = order === 'per-key' ? splitEdgesByKey(layout, inferred) : [inferred];
   for (const edges of orders) {
     const saturated = new OperationOrderGraph(layout, source, unsettled, edges);
     const cycle = findCycle(saturated);
