@@ -61,3 +61,30 @@ it('warns of an absent member only once the members have had time to connect', (
   collection.warnOfHeld(limits.graceMs, alone);
   expect(reports).toMatchObject([{ report: { type: 'collection-held', by: 'b:1' } }]);
 });
+
+/** Checks once a second for three minutes, and returns the second and the member of each warning. */
+function warningsOver(viewAt: (second: number) => string[]) {
+  const { collection, ledger, reports } = collectionWith(tombstone);
+  ledger.state.members.found(['c:1']);
+  const warnings: string[] = [];
+  for (let second = 0; second < 180; second++) {
+    collection.warnOfHeld(second * 1_000, () => viewAt(second));
+    for (const { report } of reports.splice(0)) warnings.push(`${second} ${report.by}`);
+  }
+  return warnings;
+}
+
+it('does not warn of a member that is briefly absent, however often', () => {
+  const viewAt = (second: number) => (second % 9 === 0 ? ['a:1', 'b:1', 'c:1'] : ['a:1', 'c:1']);
+
+  expect(warningsOver(viewAt)).toEqual([]);
+});
+
+it('times each absence by itself, and repeats its warning every minute until the member returns', () => {
+  const viewAt = (second: number) => {
+    if (second < 5) return ['a:1', 'b:1', 'c:1'];
+    return second >= 72 && second < 150 ? ['a:1'] : ['a:1', 'c:1'];
+  };
+
+  expect(warningsOver(viewAt)).toEqual(['15 b:1', '75 b:1', '82 c:1', '135 b:1', '142 c:1']);
+});

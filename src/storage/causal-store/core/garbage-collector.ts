@@ -11,7 +11,8 @@ export interface ReplicaGarbageCollectorOptions {
 /** Collects the data that was kept only for lagging members: tombstones, and records to forward. */
 export class ReplicaGarbageCollector {
   readonly #options: ReplicaGarbageCollectorOptions;
-  #warnAtMs: number | undefined;
+  /** When to warn of each absent member for which tombstones are retained. */
+  readonly #warnAtMs = new Map<string, number>();
   /**
    * When to force a progress report, which announces what this replica has applied so that tombstones can be
    * collected. Undefined while there are no tombstones to collect.
@@ -72,17 +73,26 @@ export class ReplicaGarbageCollector {
   }
 
   /**
-   * Warns periodically that tombstones are retained for a member that this replica does not consider alive.
+   * Warns periodically of each absent member for which tombstones have been retained for `graceMs`. A member
+   * that is starting, or was just added, needs no operator.
    */
   warnOfHeld(nowMs: number, view: () => readonly string[]): void {
-    // At a start, the members have yet to connect.
-    this.#warnAtMs ??= nowMs + limits.graceMs;
-    if (nowMs < this.#warnAtMs) return;
-    this.#warnAtMs = nowMs + limits.warnEveryMs;
     const { ledger, emit } = this.#options;
     const { tombstones } = ledger.state.table;
-    for (const by of this.heldBy(view)) {
-      emit({ type: 'report', report: { type: 'collection-held', by, tombstones } });
+    const absent = this.heldBy(view);
+
+    for (const address of this.#warnAtMs.keys()) {
+      if (!absent.includes(address)) this.#warnAtMs.delete(address);
+    }
+
+    for (const by of absent) {
+      const warnAtMs = this.#warnAtMs.get(by);
+      if (warnAtMs === undefined) {
+        this.#warnAtMs.set(by, nowMs + limits.graceMs);
+      } else if (nowMs >= warnAtMs) {
+        this.#warnAtMs.set(by, nowMs + limits.warnEveryMs);
+        emit({ type: 'report', report: { type: 'collection-held', by, tombstones } });
+      }
     }
   }
 
