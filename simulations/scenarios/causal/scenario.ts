@@ -198,7 +198,7 @@ class CausalSubject implements Subject {
     const outlived = this.#promises.outlivedDeletes(key, state);
     if (outlived.length === 0) return;
 
-    // A merge treats every stable tombstone as collected, and does not report those that it drops.
+    // A merge treats its own stable tombstones as collected, and does not report those that it drops.
     const isCollected = ({ origin, sequence }: Write): boolean =>
       (state.claims.stable.get(origin) ?? 0) >= sequence ||
       this.#collected.some(

@@ -108,6 +108,8 @@ export const limits = {
   nudgeMsMax: 900_000,
   /** Interval between warnings about a condition that needs an operator, such as an absent member. */
   warnEveryMs: 60_000,
+  /** How long a member must have been out of the view before the first warning. */
+  absenceWarnMs: 10_000,
   /** Maximum keys in one page of a listing. */
   pageKeysMax: 1_000,
 

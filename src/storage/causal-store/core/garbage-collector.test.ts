@@ -55,19 +55,21 @@ it('warns of an absent member only once the members have had time to connect', (
   const { collection, reports } = collectionWith(tombstone);
   const alone = () => ['a:1'];
 
-  for (const nowMs of [0, limits.graceMs - 1]) collection.warnOfHeld(nowMs, alone);
+  for (const nowMs of [0, limits.absenceWarnMs - 1]) collection.warnOfHeld(nowMs, alone);
   expect(reports).toEqual([]);
 
-  collection.warnOfHeld(limits.graceMs, alone);
+  collection.warnOfHeld(limits.absenceWarnMs, alone);
   expect(reports).toMatchObject([{ report: { type: 'collection-held', by: 'b:1' } }]);
 });
 
-/** Checks once a second for three minutes, and returns the second and the member of each warning. */
-function warningsOver(viewAt: (second: number) => string[]) {
-  const { collection, ledger, reports } = collectionWith(tombstone);
+/** Writes one key every second for three minutes, and returns the second and the member of each warning. */
+function warningsOver(viewAt: (second: number) => string[], isDeletedAt = (_second: number) => true) {
+  const { collection, ledger, reports } = collectionWith();
   ledger.state.members.found(['c:1']);
   const warnings: string[] = [];
   for (let second = 0; second < 180; second++) {
+    const value = isDeletedAt(second) ? undefined : '1';
+    ledger.state.apply(testWriteRecord(`a${second + 2}`, { key: 'lock', value }));
     collection.warnOfHeld(second * 1_000, () => viewAt(second));
     for (const { report } of reports.splice(0)) warnings.push(`${second} ${report.by}`);
   }
@@ -87,4 +89,17 @@ it('times each absence by itself, and repeats its warning every minute until the
   };
 
   expect(warningsOver(viewAt)).toEqual(['15 b:1', '75 b:1', '82 c:1', '135 b:1', '142 c:1']);
+});
+
+it('warns once a minute although the only tombstone comes and goes', () => {
+  const withoutB = () => ['a:1', 'c:1'];
+
+  expect(warningsOver(withoutB, (second) => second % 6 < 5)).toEqual(['10 b:1', '70 b:1', '130 b:1']);
+  expect(warningsOver(withoutB, (second) => second % 15 < 13)).toEqual(['10 b:1', '70 b:1', '130 b:1']);
+});
+
+it('does not warn of an absent member until there is a tombstone', () => {
+  const withoutB = () => ['a:1', 'c:1'];
+
+  expect(warningsOver(withoutB, (second) => second >= 100)).toEqual(['100 b:1', '160 b:1']);
 });

@@ -11,7 +11,7 @@ export interface ReplicaGarbageCollectorOptions {
 /** Collects the data that was kept only for lagging members: tombstones, and records to forward. */
 export class ReplicaGarbageCollector {
   readonly #options: ReplicaGarbageCollectorOptions;
-  /** When to warn of each absent member for which tombstones are retained. */
+  /** The earliest time for the next warning of each absent member. */
   readonly #warnAtMs = new Map<string, number>();
   /**
    * When to force a progress report, which announces what this replica has applied so that tombstones can be
@@ -73,13 +73,13 @@ export class ReplicaGarbageCollector {
   }
 
   /**
-   * Warns periodically of each absent member for which tombstones have been retained for `graceMs`. A member
-   * that is starting, or was just added, needs no operator.
+   * While tombstones are retained, warns periodically of each member that has been absent for
+   * `absenceWarnMs`. A member that is starting, or was just added, needs no operator.
    */
   warnOfHeld(nowMs: number, view: () => readonly string[]): void {
     const { ledger, emit } = this.#options;
     const { tombstones } = ledger.state.table;
-    const absent = this.heldBy(view);
+    const absent = this.#away(view());
 
     for (const address of this.#warnAtMs.keys()) {
       if (!absent.includes(address)) this.#warnAtMs.delete(address);
@@ -88,8 +88,8 @@ export class ReplicaGarbageCollector {
     for (const by of absent) {
       const warnAtMs = this.#warnAtMs.get(by);
       if (warnAtMs === undefined) {
-        this.#warnAtMs.set(by, nowMs + limits.graceMs);
-      } else if (nowMs >= warnAtMs) {
+        this.#warnAtMs.set(by, nowMs + limits.absenceWarnMs);
+      } else if (nowMs >= warnAtMs && tombstones > 0) {
         this.#warnAtMs.set(by, nowMs + limits.warnEveryMs);
         emit({ type: 'report', report: { type: 'collection-held', by, tombstones } });
       }
