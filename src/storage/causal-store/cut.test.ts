@@ -231,3 +231,24 @@ it('keeps a tombstone until all members know of the removal of a replica with an
   for (const name of ['r1', 'r2']) expect(cluster.get(name, 'k').kind).toBe('absent');
   cluster.until(() => cluster.tombstonesOf('r1') + cluster.tombstonesOf('r2') === 0, 'it is forgotten');
 });
+
+it('a member that stays cut off is reported every minute, with the number of tombstones it holds up', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  const warnings = () => cluster.eventsOf('r1', 'collection-held');
+  const cut = cluster.isolate('r2');
+  for (const key of ['a', 'b']) {
+    cluster.put('r1', key, 1);
+    cluster.delete('r1', key);
+  }
+
+  cluster.runFor(limits.absenceWarnMs);
+  expect(warnings()).toEqual([]);
+
+  cluster.runFor(limits.warnEveryMs + 10_000);
+  const warning = { by: replicaAddressOf('r2'), tombstones: 2 };
+  expect(warnings()).toMatchObject([warning, warning]);
+
+  cut.mend();
+  cluster.runFor(2 * limits.warnEveryMs);
+  expect(warnings()).toHaveLength(2);
+});

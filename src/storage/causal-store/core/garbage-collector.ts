@@ -74,7 +74,7 @@ export class ReplicaGarbageCollector {
 
   /**
    * While tombstones are retained, warns periodically of each member that has been absent for
-   * `absenceWarnMs`. A member that is starting, or was just added, needs no operator.
+   * `absenceWarnMs`. Until then, it may still be starting.
    */
   warnOfHeld(nowMs: number, view: () => readonly string[]): void {
     const { ledger, emit } = this.#options;
