@@ -146,3 +146,17 @@ it('names everything that cannot run in one process', async () => {
     expect(out).toContain(problem);
   }
 });
+
+it('logs a change of the key file after the console has been opened', async () => {
+  const folder = createTestAppFolder();
+  onTestFinished(() => folder.close());
+  folder.write('keys', 'the-old-key-of-this-test');
+  const { cli, url } = await startServeProcess(folder, { CLUSTER_KEY_FILE: join(folder.path, 'keys') });
+  expect((await folder.run('console')).code).toBe(0);
+
+  folder.write('keys', CLUSTER_KEY);
+
+  const init = { headers: { 'x-holdfast-key': CLUSTER_KEY } };
+  await expect.poll(async () => (await sendTestRequest(`${url}/metrics`, init)).status).toBe(200);
+  await cli.sees(/keys reloaded.*sends a new key/);
+});

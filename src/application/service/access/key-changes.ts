@@ -1,10 +1,14 @@
 import { setClusterKeyChangeReporter } from '../../../foundation/cluster-key/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
+import type { Variables } from '../settings/environment.ts';
 
 /**
  * Logs each step of a cluster key rotation, so that an operator sees which processes have loaded the new
- * keys.
+ * keys. A process has one reporter, and keeps it in memory, so only a service that was given the key file
+ * may replace it.
  */
-export function logClusterKeyChanges(log: Logger): void {
+export function logClusterKeyChanges(log: Logger, variables: Variables): void {
+  if (!variables.CLUSTER_KEY_FILE) return;
+
   setClusterKeyChangeReporter((detail) => log.info('keys reloaded', { detail }));
 }

@@ -171,7 +171,7 @@ export class ServiceRuntime implements ColocatedService {
     const { colocation } = this.#options;
     const warnings = colocation === undefined ? endpointExposureWarnings(this.#definition, this.#env) : [];
     for (const error of warnings) this.log.warn({ error });
-    logClusterKeyChanges(this.log);
+    logClusterKeyChanges(this.log, this.#env.variables);
 
     const registered = { host: announcedHost(this.#env), port: this.#port };
     this.#linkEndpoints?.start(registered, this.#registry.incarnation);
