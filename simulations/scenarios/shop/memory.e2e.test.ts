@@ -1,15 +1,20 @@
-import { setImmediate } from 'node:timers/promises';
-import { simulate } from 'holdfast/simulate';
-import { createLogger } from 'holdfast/telemetry';
+import { nodeOutput } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
-import scenario from '../../../templates/app/scenario.ts';
-import { collectGarbage, shopServiceModulePaths } from './set-up.ts';
+import { shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
 
-it('keeps no finished run in memory, although a process was logging when it ended', async () => {
+/** Runs three seeds, and prints whether each one's logger and client have survived a garbage collection. */
+const program = `
+  import { setImmediate } from 'node:timers/promises';
+  import { simulate } from 'holdfast/simulate';
+  import { createLogger } from 'holdfast/telemetry';
+  import scenario from '${shopTemplateUrl}scenario.ts';
+
   const loggers = [];
-  const invariant = async () => {
+  const clients = [];
+  const invariant = async ({ client }) => {
     const log = createLogger({ level: 'info', format: 'json' });
     loggers.push(new WeakRef(log));
+    clients.push(new WeakRef(client));
     setInterval(() => log.info('tick'), 5);
     // The logger starts buffering lines only after a number of writes.
     for (let n = 0; n < 100; n++) {
@@ -17,8 +22,21 @@ it('keeps no finished run in memory, although a process was logging when it ende
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
   };
-  await simulate({ ...scenario, services: shopServiceModulePaths, invariant, seeds: 3 });
+  await simulate({ ...scenario, services: ${JSON.stringify(shopServiceModulePaths)}, invariant, seeds: 3 });
+
   await setImmediate();
-  collectGarbage();
-  expect(loggers.map((logger) => logger.deref() !== undefined)).toEqual([false, false, false]);
+  await gc({ type: 'major', execution: 'async' });
+  const isKept = (reference) => reference.deref() !== undefined;
+  console.log(JSON.stringify({ loggers: loggers.map(isKept), clients: clients.map(isKept) }));`;
+
+// V8's optimizing compilers hold the functions that they work on, and with them a run, for as long as their
+// background threads take. Without them, only the program's own references keep an object.
+const withoutOptimizers = ['--no-opt', '--no-maglev'];
+
+it('keeps no finished run in memory, although a process was logging when it ended', async () => {
+  const args = [...withoutOptimizers, '--expose-gc', '--input-type=module', '-e', program];
+
+  const kept = JSON.parse(await nodeOutput(args, { plain: true }));
+
+  expect(kept).toEqual({ loggers: [false, false, false], clients: [false, false, false] });
 });
