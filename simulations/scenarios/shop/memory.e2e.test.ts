@@ -2,7 +2,10 @@ import { nodeOutput } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
 import { shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
 
-/** Runs three seeds, and prints whether each one's logger and client have survived a garbage collection. */
+/**
+ * Runs three seeds, and prints whether each one's logger and client have survived a garbage collection. A run
+ * refers to its client, so the client stands for the whole run.
+ */
 const program = `
   import { setImmediate } from 'node:timers/promises';
   import { simulate } from 'holdfast/simulate';
