@@ -25,10 +25,17 @@ it('an admin compares barbers, and a barber sees only their own statistics', asy
   };
 
   const admin = await visit('carl', 1_280);
-  const firstRow = admin.getByRole('rowheader').first();
-  expect(await firstRow.innerText()).toBe('Rosa Marchetti');
+  // The demo's visits depend on the date and the time, and so does the barber who has earned most.
+  const revenueTexts = await admin.locator('.comparison td:nth-child(3)').allInnerTexts();
+  const revenues = revenueTexts.map((text) => Number(text.replace(/[€,]/g, '')));
+  expect(revenues.map((revenue) => revenue > 0)).toEqual([true, true, true, true]);
+  expect(revenues).toEqual(revenues.toSorted((a, b) => b - a));
+
   await admin.getByRole('button', { name: 'Barber', exact: true }).click();
-  await expect.poll(() => firstRow.innerText()).toBe('Amara Okafor');
+  await expect
+    .poll(() => admin.getByRole('rowheader').allInnerTexts())
+    .toEqual(['Amara Okafor', 'Jun Watanabe', 'Rosa Marchetti', 'Theo Lindqvist']);
+
   const [file] = await Promise.all([
     admin.waitForEvent('download'),
     admin.getByText('Download CSV').click(),
