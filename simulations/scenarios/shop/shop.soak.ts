@@ -1,8 +1,13 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { nodeOutput } from 'holdfast/service/testing';
 import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
 import scenario from '../../../templates/app/scenario.ts';
-import { collectGarbage, shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
+import { shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
+
+setFlagsFromString('--expose-gc');
+const collectGarbage = runInNewContext('gc');
 
 const seeds = inject('isFull') ? 1_000 : 100;
 
