@@ -1,6 +1,9 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runNodeSync } from 'holdfast/service/testing';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { readRegressionSeeds } from './regressions.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));
@@ -22,6 +25,25 @@ describe('the simulation command', () => {
     });
     expect(simulate('--scenario=nothing').status).toBe(2);
     expect(simulate('--help').status).toBe(0);
+  });
+
+  it('records trace hashes, and names the seeds that differ from a recording or are missing in it', () => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'hashes-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = path.join(folder, 'before.txt');
+    const registry = (...args) => simulate('--scenario=registry', ...args);
+
+    expect(registry('--seeds=3', `--record=${file}`).status).toBe(0);
+    expect(registry('--seeds=3', `--record=${file}`).stdout).toContain('exists. Delete it');
+    expect(registry('--seeds=2', `--compare=${file}`).status).toBe(0);
+
+    const changed = readFileSync(file, 'utf8').replace(/registry 2 \w+/, 'registry 2 0000000000000000');
+    writeFileSync(file, changed);
+    const { status, stdout } = registry('--seeds=4', `--compare=${file}`);
+    expect(status).toBe(1);
+    expect(stdout).toContain('2 of 4 traces are as recorded');
+    expect(stdout).toContain('seeds with another trace: 2\n');
+    expect(stdout).toContain('seeds that are not recorded: 4\n');
   });
 });
 

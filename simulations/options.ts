@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import {
   defaultSeedCount,
@@ -6,6 +8,7 @@ import {
   scenarioNamed,
   simulationScenarios,
 } from './catalog.ts';
+import { type HashRecording, readHashRecording } from './trace-hashes.ts';
 
 export interface SimulationCliOptions {
   /** What to run: scenario names, the name of one planted bug, or `canaries` for all planted bugs. */
@@ -24,6 +27,10 @@ export interface SimulationCliOptions {
   readonly trace: boolean;
   /** Leaves out the search for the planted bugs. */
   readonly quick?: boolean | undefined;
+  /** A new file for the trace hash of each seed. */
+  readonly recordTo?: string | undefined;
+  /** The trace hashes that the seeds must have. */
+  readonly compareWith?: HashRecording | undefined;
 }
 
 /** Parses the command line into options, or into a text to print instead of running. */
@@ -44,6 +51,8 @@ export function parseSimulationCliOptions(
         workers: { type: 'string' },
         trace: { type: 'boolean', default: false },
         quick: { type: 'boolean' },
+        record: { type: 'string' },
+        compare: { type: 'string' },
         help: { type: 'boolean', short: 'h', default: false },
       },
     });
@@ -57,8 +66,11 @@ export function parseSimulationCliOptions(
       workers: readNumber('--workers', values.workers, 1),
       trace: values.trace,
       quick: values.quick,
+      recordTo: values.record,
+      compareWith: values.compare === undefined ? undefined : readHashRecording(values.compare),
     };
     checkSeedRange(options);
+    checkHashOptions(options);
     return { ok: true, options };
   } catch (error) {
     return { ok: false, text: `${(error as Error).message}\n\n${simulationHelpText()}` };
@@ -79,6 +91,17 @@ function checkSeedRange({ seed, seeds, firstSeed }: SimulationCliOptions): void 
   throw new Error(
     `${count} seeds from ${firstSeed} go beyond ${2 ** 32 - 1}. Choose a lower --first-seed.`,
   );
+}
+
+function checkHashOptions({ scenario, seed, recordTo, compareWith }: SimulationCliOptions): void {
+  if (recordTo === undefined && compareWith === undefined) return;
+  if (seed !== undefined || scenario === plantedBugSuiteName) {
+    throw new Error('--record and --compare take a range of seeds. Give --seeds and --first-seed.');
+  }
+
+  if (recordTo === undefined) return;
+  if (existsSync(recordTo)) throw new Error(`${recordTo} exists. Delete it, or record to another file.`);
+  if (!existsSync(dirname(recordTo))) throw new Error(`Create the folder ${dirname(recordTo)} first.`);
 }
 
 function readNumber(option: string, text: string | undefined, least: number): number | undefined {
@@ -105,6 +128,8 @@ export function simulationHelpText(): string {
     line('--seed=N', 'one run with its whole story, twice: the traces must be equal'),
     line('--trace', 'the whole story of every run'),
     line('--quick', 'without the search for the planted bugs'),
+    line('--record=FILE', 'write the trace hash of each seed to a new file, also after a failure'),
+    line('--compare=FILE', 'fail unless each seed has the trace hash that is recorded there'),
     '',
     'Scenarios:',
     ...simulationScenarios.map(({ name, summary }) => line(name, summary)),

@@ -11,6 +11,7 @@ import {
 import type { SimulationCliOptions } from './options.ts';
 import { hasReachedStatedLimit } from './stated-limit.ts';
 import { runBatch, sweep } from './sweep.ts';
+import { compareHashes, recordHashes } from './trace-hashes.ts';
 import { TracePrinter } from './trace-printer.ts';
 
 /** The first seeds run twice: equal seeds must give equal traces. */
@@ -72,7 +73,8 @@ async function runMany(
   { options, regressions, print }: SimulationSuiteRun,
   scenario: Scenario,
 ): Promise<boolean> {
-  const { firstSeed = 1, keepGoing = false, workers = availableParallelism(), trace } = options;
+  const { firstSeed = 1, workers = availableParallelism(), trace, recordTo, compareWith } = options;
+  const keepGoing = options.keepGoing ?? recordTo !== undefined;
   const seeds = options.seeds ?? defaultSeedCount(scenario);
   const startedMs = performance.now();
 
@@ -84,10 +86,14 @@ async function runMany(
 
   const all = [...known, swept];
   const failedSeeds = all.flatMap((totals) => totals.failedSeeds);
-  const ok = failedSeeds.length === 0;
-  if (!ok) print(`  ${scenario.name}: failed seeds: ${failedSeeds.join(' ')}`);
+  if (failedSeeds.length > 0) print(`  ${scenario.name}: failed seeds: ${failedSeeds.join(' ')}`);
   if (swept.runsAtLimit > 0)
     print(`  ${scenario.name}: runs that ended at a stated limit: ${swept.runsAtLimit}`);
+
+  if (recordTo !== undefined) recordHashes(recordTo, scenario.name, swept.hashes);
+  const isUnchanged =
+    compareWith === undefined || compareHashes(compareWith, scenario.name, swept.hashes, print);
+  const ok = failedSeeds.length === 0 && isUnchanged;
 
   const events = all.reduce((sum, totals) => sum + totals.events, 0);
   const perS = Math.round((events / (performance.now() - startedMs)) * 1000);

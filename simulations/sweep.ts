@@ -8,6 +8,7 @@ import {
   simulatorLimits,
 } from 'holdfast/simulator';
 import { hasReachedStatedLimit } from './stated-limit.ts';
+import type { SeedHash } from './trace-hashes.ts';
 import { TracePrinter } from './trace-printer.ts';
 
 /** The number of trace lines printed for a failure. */
@@ -33,6 +34,7 @@ export interface SweepTotals {
   events: number;
   runsAtLimit: number;
   readonly failedSeeds: number[];
+  readonly hashes: SeedHash[];
 }
 
 /** A worker's response to a `SeedRange`. */
@@ -45,11 +47,12 @@ type Print = (line: string) => void;
 
 /** Runs a range of seeds in this thread, and prints the failures. */
 export function runBatch(scenario: Scenario, range: SeedRange, print: Print): SweepTotals {
-  const totals: SweepTotals = { runs: 0, events: 0, runsAtLimit: 0, failedSeeds: [] };
+  const totals: SweepTotals = { runs: 0, events: 0, runsAtLimit: 0, failedSeeds: [], hashes: [] };
   const printer = range.trace ? new TracePrinter(scenario, print) : undefined;
   const onRun = (result: RunResult): void => {
     totals.runs++;
     totals.events += result.events;
+    totals.hashes.push({ seed: result.seed, traceHash: result.traceHash });
     printer?.tell();
     if (result.ok) return;
     if (hasReachedStatedLimit(result)) {
@@ -82,7 +85,7 @@ export async function sweep(
 ): Promise<SweepTotals> {
   if (range.trace || range.seeds <= batchSeedsMax) return runBatch(scenario, range, print);
 
-  const totals: SweepTotals = { runs: 0, events: 0, runsAtLimit: 0, failedSeeds: [] };
+  const totals: SweepTotals = { runs: 0, events: 0, runsAtLimit: 0, failedSeeds: [], hashes: [] };
   const endSeed = range.firstSeed + range.seeds;
   let nextSeed = range.firstSeed;
 
@@ -92,6 +95,7 @@ export async function sweep(
     totals.events += batch.events;
     totals.runsAtLimit += batch.runsAtLimit;
     totals.failedSeeds.push(...batch.failedSeeds);
+    totals.hashes.push(...batch.hashes);
     if (totals.runs % progressEverySeeds === 0 && totals.runs < range.seeds) {
       print(
         `  ${scenario.name}: ${totals.runs} of ${range.seeds} seeds, ${totals.failedSeeds.length} failed`,
@@ -115,5 +119,6 @@ export async function sweep(
   const workers = Math.min(workersMax, Math.ceil(range.seeds / batchSeedsMax));
   await Promise.all(Array.from({ length: workers }, work));
   totals.failedSeeds.sort((one, other) => one - other);
+  totals.hashes.sort((one, other) => one.seed - other.seed);
   return totals;
 }
