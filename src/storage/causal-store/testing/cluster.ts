@@ -123,6 +123,11 @@ export class CausalStoreTestCluster {
     this.restart(name);
   }
 
+  /** Sets the port on which a replica listens from its next start on. */
+  setPort(name: string, port: number): void {
+    this.#ports.set(name, port);
+  }
+
   placeOf(name: string): string {
     return `${name}:${this.#ports.get(name) ?? replicaPort}`;
   }
