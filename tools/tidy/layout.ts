@@ -8,7 +8,7 @@ export const importLayerOrder: readonly (readonly string[])[] = [
   ['foundation/tls', 'foundation/cluster-key', 'foundation/ports', 'foundation/typescript'],
   ['foundation/host', 'foundation/schema'],
   ['foundation/telemetry'],
-  ['network/http1', 'network/link', 'network/grpc'],
+  ['network/http1', 'network/link', 'network/grpc', 'network/redis'],
   ['network/identity'],
   ['network/calls'],
   ['network/registry'],

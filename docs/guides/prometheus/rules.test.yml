@@ -129,3 +129,29 @@ tests:
             exp_annotations:
               summary: 'A job of send in mail has been due for over 10 minutes.'
               action: 'Raise its limits, or add instances: npx holdfast jobs ls'
+  # A healthy service in one namespace does not mask its namesake in another.
+  - interval: 5s
+    input_series:
+      - series: 'up{job="holdfast", namespace="production", service="orders", instance="a"}'
+        values: '0x12'
+      - series: 'up{job="holdfast", namespace="staging", service="orders", instance="b"}'
+        values: '1x12'
+      - series: 'holdfast_log_leading_ratio{namespace="production", service="log", instance="c"}'
+        values: '0x12'
+      - series: 'holdfast_log_leading_ratio{namespace="staging", service="log", instance="d"}'
+        values: '1x12'
+    alert_rule_test:
+      - alertname: ServiceDown
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: production, service: orders }
+            exp_annotations:
+              summary: 'No instance of orders answers.'
+              action: 'npx holdfast logs orders'
+      - alertname: NobodyLeads
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: production, service: log }
+            exp_annotations:
+              summary: 'No replica of log leads: nothing can be committed.'
+              action: 'Most of them have to run: npx holdfast ps'

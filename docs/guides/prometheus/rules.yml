@@ -1,18 +1,19 @@
+# Rules group by `namespace`, so that a healthy staging does not mask production. Targets may lack that label.
 groups:
   # What dashboards and alerts ask for again and again.
   - name: holdfast-services
     rules:
       - record: service:requests:rate1m
-        expr: sum by (service) (rate(http_server_request_duration_seconds_count[1m]))
+        expr: sum by (namespace, service) (rate(http_server_request_duration_seconds_count[1m]))
       - record: service:errors:ratio1m
         expr: >
-          sum by (service) (
+          sum by (namespace, service) (
           rate(http_server_request_duration_seconds_count{http_response_status_code=~"5.."}[1m]))
           / (service:requests:rate1m > 0)
       - record: service:duration_seconds:p99
         expr: >
           histogram_quantile(0.99,
-          sum by (service, le) (rate(http_server_request_duration_seconds_bucket[1m])))
+          sum by (namespace, service, le) (rate(http_server_request_duration_seconds_bucket[1m])))
 
   - name: holdfast-alerts
     rules:
@@ -24,7 +25,7 @@ groups:
           summary: '{{ $labels.service }} at {{ $labels.instance }} does not answer.'
           action: 'npx holdfast ps says whether it runs, npx holdfast logs {{ $labels.service }} why not.'
       - alert: ServiceDown
-        expr: max by (service) (up{job="holdfast"}) == 0
+        expr: max by (namespace, service) (up{job="holdfast"}) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -38,21 +39,21 @@ groups:
           summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.service }} fail.'
           action: 'Look at its traces with errors.'
       - alert: RequestsShed
-        expr: sum by (service) (rate(holdfast_server_shed_total[1m])) > 0
+        expr: sum by (namespace, service) (rate(holdfast_server_shed_total[1m])) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.service }} turns {{ $value | humanize }} requests a second away: it is full.'
           action: 'Give it more instances, or find out what holds its requests up.'
       - alert: InstanceEjected
-        expr: max by (holdfast_upstream, holdfast_instance) (holdfast_instance_breaker_ratio) == 2
+        expr: max by (namespace, holdfast_upstream, holdfast_instance) (holdfast_instance_breaker_ratio) == 2
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.holdfast_instance }} gets no calls: its breaker is open.'
           action: 'npx holdfast calls explain {{ $labels.holdfast_upstream }}'
       - alert: NoRetriesLeft
-        expr: min by (service, holdfast_upstream) (holdfast_call_retries_left) < 1
+        expr: min by (namespace, service, holdfast_upstream) (holdfast_call_retries_left) < 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -66,7 +67,7 @@ groups:
           summary: 'The event loop of {{ $labels.instance }} is {{ $value | humanizeDuration }} late.'
           action: 'It has too little processor time, or does something long at once.'
       - alert: NobodyLeads
-        expr: sum by (service) (holdfast_log_leading_ratio) == 0
+        expr: sum by (namespace, service) (holdfast_log_leading_ratio) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -80,25 +81,25 @@ groups:
           summary: '{{ $labels.instance }} misses members of its store: {{ $value }} are live.'
           action: 'Start them again, or take one out for good: npx holdfast kvs view remove <host:port>'
       - alert: JobDead
-        expr: max by (service, queue) (holdfast_jobs_stored{state="dead"}) > 0
+        expr: max by (namespace, service, queue) (holdfast_jobs_stored{state="dead"}) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.service }} has dead letters of {{ $labels.queue }}: {{ $value }}.'
           action: 'npx holdfast jobs ls'
       - alert: JobsLate
-        expr: max by (service, queue) (holdfast_jobs_age_seconds) > 600
+        expr: max by (namespace, service, queue) (holdfast_jobs_age_seconds) > 600
         labels: { severity: warning }
         annotations:
           summary: 'A job of {{ $labels.queue }} in {{ $labels.service }} has been due for over 10 minutes.'
           action: 'Raise its limits, or add instances: npx holdfast jobs ls'
       - alert: TransactionStuck
-        expr: max by (service) (holdfast_transactions_stuck) > 0
+        expr: max by (namespace, service) (holdfast_transactions_stuck) > 0
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.service }} has stuck transactions: {{ $value }}.'
           action: 'npx holdfast transactions ls stuck'
       - alert: TransactionLockHeld
-        expr: max by (service) (holdfast_transactions_lock_age_seconds) > 30
+        expr: max by (namespace, service) (holdfast_transactions_lock_age_seconds) > 30
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.service }} has held a lock for {{ $value | humanizeDuration }}.'

@@ -103,6 +103,15 @@ it("serves the PodMonitor's request with the metrics token, under service identi
   }
 });
 
+it('gives the targets the job label that the supplied alerts select', async () => {
+  const objects = await render(project(), '--prometheus=watch');
+  const [{ relabelings }] = objects['PodMonitor shop'].podMetricsEndpoints;
+  const job = relabelings.find(({ targetLabel }) => targetLabel === 'job').replacement;
+  const rules = readFileSync(new URL('../../../docs/guides/prometheus/rules.yml', import.meta.url), 'utf8');
+  expect(new Set(rules.match(/job="\w+"/g))).toEqual(new Set([`job="${job}"`]));
+  expect(rules).not.toMatch(/ by \((?!namespace, )/);
+});
+
 it('lets only the proxies and the scraper in, and refuses an ingress without its proxies', async () => {
   const folder = project();
   const objects = await render(

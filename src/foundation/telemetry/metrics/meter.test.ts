@@ -77,3 +77,26 @@ it('writes the Prometheus text format, with converted names and escaped labels',
     '',
   ]);
 });
+
+it.each([
+  ['total', '2fa.codes', '{code}', '_2fa_codes_total'],
+  ['gauge', '5xx', '1', '_5xx_ratio'],
+  ['total', 'orders_total', '{order}', 'orders_total'],
+  ['total', 'orders.total', '{order}', 'orders_total'],
+  ['total', 'sent_total', 'By', 'sent_bytes_total'],
+  ['total', 'sent_bytes_total', 'By', 'sent_bytes_total'],
+  ['total', 'subtotal', '{order}', 'subtotal_total'],
+  ['gauge', 'disk.total', 'By', 'disk_total_bytes'],
+])('names the %s %s in %s as %s', (kind, name, unit, expected) => {
+  const meter = new Meter();
+  meter[kind]({ name, unit, description: '' }, [], (report) => report(1));
+  expect(prometheusText(meter.collect(), {})).toContain(`\n${expected} 1\n`);
+});
+
+it('prefixes a label that begins with a digit', () => {
+  const meter = new Meter();
+  meter.counter({ name: 'logins', unit: '1', description: '' }, ['2fa']).of('sms').add();
+  const text = prometheusText(meter.collect(), { '3rd.party': 'no' });
+  expect(text).toContain('logins_total{key_2fa="sms"} 1');
+  expect(text).toContain('target_info{key_3rd_party="no"} 1');
+});

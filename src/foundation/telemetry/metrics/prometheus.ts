@@ -32,10 +32,18 @@ export function prometheusText(metrics: readonly Metric[], resource: Attributes)
 const units: Readonly<Record<string, string>> = { s: 'seconds', By: 'bytes' };
 
 function prometheusName({ name, unit, kind }: Metric): string {
-  const plain = name.replace(/[^A-Za-z0-9_]/g, '_');
+  const valid = validName(name, '_');
+  // A counter's `_total` comes once, after the unit.
+  const plain = kind === 'counter' ? valid.replace(/_total$/, '') : valid;
   const suffix = unit === '1' && kind === 'gauge' ? 'ratio' : units[unit];
   const withUnit = suffix === undefined || plain.endsWith(`_${suffix}`) ? plain : `${plain}_${suffix}`;
   return kind === 'counter' ? `${withUnit}_total` : withUnit;
+}
+
+/** Prometheus rejects the whole page if a name has other characters, or begins with a digit. */
+function validName(name: string, prefixBeforeDigit: string): string {
+  const plain = name.replace(/[^A-Za-z0-9_]/g, '_');
+  return /^\d/.test(plain) ? prefixBeforeDigit + plain : plain;
 }
 
 function addDistributions(
@@ -56,8 +64,7 @@ function addDistributions(
 
 function labels(attributes: Attributes): string {
   const texts = Object.entries(attributes).map(
-    ([name, value]) =>
-      `${name.replace(/[^A-Za-z0-9_]/g, '_')}="${escaped(String(value)).replace(/"/g, '\\"')}"`,
+    ([name, value]) => `${validName(name, 'key_')}="${escaped(String(value)).replace(/"/g, '\\"')}"`,
   );
   return texts.length === 0 ? '' : `{${texts.join(',')}}`;
 }

@@ -60,8 +60,11 @@ export function podMonitorOf(deployment: Deployment, options: KubernetesOptions)
       scheme: 'https',
       tlsConfig: { ca: { secret: { name: authority, key: 'ca.crt' } }, serverName: clusterTlsServerName },
     }),
-    // The alerts and the dashboard group by this label.
-    relabelings: [{ sourceLabels: ['__meta_kubernetes_pod_container_name'], targetLabel: 'service' }],
+    // The alerts and the dashboard select by `job`, and group by `service` and the operator's `namespace`.
+    relabelings: [
+      { targetLabel: 'job', replacement: 'holdfast' },
+      { sourceLabels: ['__meta_kubernetes_pod_container_name'], targetLabel: 'service' },
+    ],
   };
   // `command` services are not scraped, because they have none of Holdfast's endpoints.
   const values = workloads.flatMap((each) => (each.spec.program?.command === undefined ? each.name : []));

@@ -1,6 +1,7 @@
-import type { createClient, RedisClientType } from 'redis';
+import type { RedisClientType } from 'redis';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
+import { createRedisClient } from '../../../network/redis/index.ts';
 import { limits } from '../limits.ts';
 import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
@@ -16,14 +17,12 @@ export class RedisNode {
   #lastError: Error | undefined;
   #isClosed = false;
 
-  constructor(url: URL, create: typeof createClient, clock: Clock) {
+  constructor(url: URL, clock: Clock) {
     this.name = url.host + url.pathname;
     this.#clock = clock;
     this.#guard = new UnresponsiveNodeGuard(this.name, clock, limits.redisTimeoutMs);
     this.#connect = () => {
-      const client = create({
-        url: url.href,
-        disableOfflineQueue: true,
+      const client = createRedisClient(url, {
         commandsQueueMaxLength: limits.redisCommandsMax,
         socket: { reconnectStrategy: limits.redisReconnectMs },
       });
@@ -35,7 +34,7 @@ export class RedisNode {
       // A socket that was still connecting survives `destroy`, so it is destroyed again once it connects.
       client.on('connect', () => this.#isClosed && client.destroy());
       client.connect().catch(() => {});
-      return client as RedisClientType;
+      return client;
     };
     this.#client = this.#connect();
   }

@@ -1,4 +1,3 @@
-import type { createClient } from 'redis';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HashRing, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
@@ -20,7 +19,6 @@ type SlotRanges = readonly [first: number, last: number, ...nodes: [host: string
 export class RedisShard implements Shard {
   readonly #prefix: string;
   readonly #clock: Clock;
-  readonly #create: typeof createClient;
   /** Discovered nodes take their scheme and credentials from this URL. */
   readonly #template: URL;
   readonly #seeds = new Set<string>();
@@ -40,7 +38,7 @@ export class RedisShard implements Shard {
       const text = `A cache takes up to ${limits.redisUrlsMax} URLs like redis://host:6379, separated by commas.`;
       throw new HoldfastError('invalid_argument', text);
     }
-    const shard = new RedisShard(urls, prefix, clock, (await import('redis')).createClient);
+    const shard = new RedisShard(urls, prefix, clock);
     const attempted = () => Promise.all([...shard.#nodes.values()].map((node) => node.attempted));
     const connect = async (): Promise<void> => {
       await attempted();
@@ -51,10 +49,9 @@ export class RedisShard implements Shard {
     return shard;
   }
 
-  private constructor(urls: readonly string[], prefix: string, clock: Clock, create: typeof createClient) {
+  private constructor(urls: readonly string[], prefix: string, clock: Clock) {
     this.#prefix = prefix;
     this.#clock = clock;
-    this.#create = create;
     this.#template = new URL(must(urls[0], 'a URL'));
     for (const url of urls) this.#seeds.add(this.#node(new URL(url)).name);
     this.#ring.set(new Map([...this.#seeds].map((name) => [name, 1])));
@@ -144,7 +141,7 @@ export class RedisShard implements Shard {
   }
 
   #node(url: URL): RedisNode {
-    const node = this.#nodes.get(url.host + url.pathname) ?? new RedisNode(url, this.#create, this.#clock);
+    const node = this.#nodes.get(url.host + url.pathname) ?? new RedisNode(url, this.#clock);
     this.#nodes.set(node.name, node);
     return node;
   }

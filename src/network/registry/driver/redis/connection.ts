@@ -4,8 +4,6 @@ import { limits } from '../../limits.ts';
 import type { RedisAddress } from './address.ts';
 import { RedisFailure, redisFailure } from './failures.ts';
 
-type Client = RedisClientType<Record<string, never>, Record<string, never>, Record<string, never>, 2>;
-
 export interface RedisConnectionOptions {
   readonly address: RedisAddress;
   readonly clock: Clock;
@@ -17,12 +15,12 @@ export interface RedisConnectionOptions {
  */
 export class RedisConnection {
   readonly #options: RedisConnectionOptions;
-  readonly #client: Client;
+  readonly #client: RedisClientType;
   readonly #waiting = new Set<(failure: RedisFailure) => void>();
   #failure: RedisFailure | undefined;
   #onLost: ((failure: RedisFailure) => void) | undefined;
 
-  private constructor(client: Client, options: RedisConnectionOptions) {
+  private constructor(client: RedisClientType, options: RedisConnectionOptions) {
     this.#client = client;
     this.#options = options;
     client.on('error', (error) => this.#end(redisFailure(error, options.address.shown)));
@@ -31,20 +29,14 @@ export class RedisConnection {
   /** Rejects with a RedisFailure within `limits.storeConnectMs`. */
   static async open(options: RedisConnectionOptions): Promise<RedisConnection> {
     // Loaded here, so that a registry without Redis starts without it.
-    const { createClient } = await import('redis');
-    const { protocol, hostname } = new URL(options.address.url);
-    // Hosted Redis picks the certificate by the server name, which Node does not send by itself.
-    const isNamed = protocol === 'rediss:' && !/^[\d.]+$|^\[/.test(hostname);
-    const tls = isNamed ? { tls: true as const, servername: hostname } : {};
-    const client = createClient({
-      url: options.address.url,
+    const { createRedisClient } = await import('../../../redis/index.ts');
+    const client = createRedisClient(new URL(options.address.url), {
       RESP: 2,
-      disableOfflineQueue: true,
       commandsQueueMaxLength: limits.storeCommandsMax,
       // Deadlines are enforced here: the library's timeout covers only sending a command, not its reply.
       commandOptions: { timeout: 0 },
-      socket: { reconnectStrategy: false, connectTimeout: limits.storeConnectMs, ...tls },
-    }) as unknown as Client;
+      socket: { reconnectStrategy: false, connectTimeout: limits.storeConnectMs },
+    });
     const connection = new RedisConnection(client, options);
     await connection.#within(limits.storeConnectMs, client.connect());
     return connection;
