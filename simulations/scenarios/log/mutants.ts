@@ -8,6 +8,7 @@ export const raftCheckFailureTexts = {
   'leader completeness': 'Leader completeness',
   'exactly once': 'was added twice',
   linearizability: 'Not linearizable',
+  'finished procedures': 'the operator has not finished',
   /** Any check may find the bug, because a lost log entry has several symptoms. */
   any: '',
 } as const;
@@ -154,5 +155,13 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     file: 'core/replica.ts',
     from: 'return hasCopy && this.isMember',
     to: 'return this.isMember',
+  },
+  {
+    name: 'recovery-awaits-idle-disk',
+    bug: 'a replacement is ready only once its disk is idle, which it never is under steady writes',
+    foundBy: 'finished procedures',
+    file: 'core/recovery.ts',
+    from: '!this.#state.isBallotDurable',
+    to: '!this.#state.isAllDurable',
   },
 ];

@@ -24,6 +24,8 @@ export interface LogOperatorOptions<Replica extends GroupReplica> {
   readonly replicas: Replica[];
   /** Returns a replica with this id on another machine, not in service yet. */
   readonly newMachineFor: (id: number) => Replica;
+  /** Makes each disk that a rollout replaces this slow, until its process ends. */
+  readonly replacementFlushMs?: number | undefined;
 }
 
 /**
@@ -36,6 +38,7 @@ export class LogOperator<Replica extends GroupReplica> {
   #isDone = false;
   #areListsChanging = false;
   #oldMachine: Replica | undefined;
+  #onDone: (() => void) | undefined;
 
   constructor(options: LogOperatorOptions<Replica>) {
     this.#options = options;
@@ -52,9 +55,11 @@ export class LogOperator<Replica extends GroupReplica> {
     return this.#isDone;
   }
 
-  /** Finishes the procedure in progress, and begins no other. */
-  stop(): void {
+  /** Finishes the procedure in progress, and begins no other. Then it calls `onDone`. */
+  stop(onDone?: () => void): void {
     this.#isOver = true;
+    this.#onDone = onDone;
+    if (this.#isDone) onDone?.();
     if (this.#oldMachine !== undefined) setInService(this.#oldMachine, false);
   }
 
@@ -78,6 +83,7 @@ export class LogOperator<Replica extends GroupReplica> {
       else yield* this.#rollOut();
     }
     this.#isDone = true;
+    this.#onDone?.();
   }
 
   *#growFromOne(): Procedure {
@@ -101,7 +107,7 @@ export class LogOperator<Replica extends GroupReplica> {
 
   /** Replaces or corrupts each disk in turn, and waits only for that replica to say that it is ready. */
   *#rollOut(): Procedure {
-    const { simulation, replicas } = this.#options;
+    const { simulation, replicas, replacementFlushMs } = this.#options;
     const { prng } = simulation;
     for (const replica of replicas) {
       if (this.#isOver) return;
@@ -114,6 +120,9 @@ export class LogOperator<Replica extends GroupReplica> {
       machine.restart();
 
       if (prng.chance(0.7)) yield* this.#interruptCopy(replica);
+      if (replacementFlushMs !== undefined && machine.up) {
+        machine.faults.inject({ kind: 'disk', delayMs: replacementFlushMs });
+      }
       yield* until(() => replica.log?.replica.isReady === true);
     }
   }

@@ -8,6 +8,9 @@ const logFaults = [...groupFaults, 'hung-disk', 'slow-learner'] as const;
 
 type LogFault = (typeof logFaults)[number];
 
+/** A disk with such flushes is never idle while clients write. */
+const busyFlushMs = 200;
+
 /** The parameters of one run. */
 export interface RaftScenarioParameters {
   readonly size: number;
@@ -30,14 +33,20 @@ export interface RaftScenarioParameters {
   /** See `ReplicaGroupFaults` and `SingleDiskFaults`. */
   readonly groupFault: LogFault | undefined;
   readonly operator: OperatorPlan;
+  /** See `LogOperatorOptions`. */
+  readonly replacementFlushMs: number | undefined;
 }
 
 export function randomRaftParameters(prng: Prng, operator = idleOperator): RaftScenarioParameters {
   const leaderLifeMs = prng.chance(0.3) ? 2 + prng.below(60) : 0;
   const groupFault = logFaults[prng.below(8)];
   const usualSize = prng.chance(0.25) ? 5 : 3;
+  const replacementFlushMs = operator.rollsOut && prng.chance(0.5) ? busyFlushMs : undefined;
+  const hasSlowDisk =
+    groupFault === 'slow-flushes' || groupFault === 'slow-learner' || replacementFlushMs !== undefined;
   return {
     operator,
+    replacementFlushMs,
     leaderLifeMs,
     groupFault,
     size: groupFault === 'slow-learner' ? 5 : (operator.size ?? usualSize),
@@ -45,19 +54,19 @@ export function randomRaftParameters(prng: Prng, operator = idleOperator): RaftS
     thinkMs: [20, 100, 500][prng.below(3)] ?? 100,
     readChance: [0, 0.3, 0.8][prng.below(3)] ?? 0.3,
     stayChance: prng.fraction() * 0.5,
-    buffers: prng.chance(0.6) || leaderLifeMs > 0 ? drawBuffers(prng, leaderLifeMs > 0, groupFault) : {},
+    buffers: prng.chance(0.6) || leaderLifeMs > 0 ? drawBuffers(prng, leaderLifeMs > 0, hasSlowDisk) : {},
     changeEveryMs: prng.chance(0.25) || operator.shrinks ? 2_000 + prng.below(8_000) : 0,
   };
 }
 
-function drawBuffers(prng: Prng, areTiny: boolean, fault: LogFault | undefined): Partial<LogBuffers> {
+function drawBuffers(prng: Prng, areTiny: boolean, hasSlowDisk: boolean): Partial<LogBuffers> {
   const batches = {
     batchBytesMax: areTiny ? 1 : 1 + prng.below(400),
     messagesInFlightMax: areTiny ? 1 : 1 + prng.below(5),
   };
   return {
     // With one entry in each slow flush, the clients' backlog would outlast the run.
-    ...(fault === 'slow-flushes' || fault === 'slow-learner' ? {} : batches),
+    ...(hasSlowDisk ? {} : batches),
     trailingEntriesMax: prng.below(20),
     journalBytesMin: 500 * (1 + prng.below(20)),
     requestsMax: 1_000,

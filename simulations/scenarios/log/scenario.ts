@@ -147,6 +147,7 @@ class LogSubject implements Subject {
       plan: operator,
       replicas: this.#replicas,
       newMachineFor: (id) => addMachine('moved', id, false),
+      replacementFlushMs: plan.replacementFlushMs,
     });
 
     const options = { simulation, plan, replicas: this.#machines, history: this.#history };
@@ -175,10 +176,12 @@ class LogSubject implements Subject {
 
   stopLoad(): void {
     this.#isLoaded = false;
-    this.#operator.stop();
+    // Clients do not pause for an operator, so each procedure has to finish under load.
+    this.#operator.stop(() => {
+      for (const client of this.#clients) client.stop();
+    });
     this.#groupFaults.stop();
     this.#diskFaults.stop();
-    for (const client of this.#clients) client.stop();
   }
 
   unsettled(): string | undefined {

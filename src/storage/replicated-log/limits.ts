@@ -70,7 +70,7 @@ export const limits = {
   firstStartPatienceMs: 5_000,
   /**
    * A member with an empty disk is ready once it has found no peer with data for this long, unless it must
-   * wait for all members. A script can then start a new log one replica at a time.
+   * wait for all members. That keeps scripts working which start up to four replicas one at a time.
    */
   blankReadyMs: 1_000,
   recoveryMarkerBytesMax: 64 * 1024,

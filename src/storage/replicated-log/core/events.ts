@@ -56,6 +56,8 @@ export type ReplicaEvent = { readonly nowMs: number } & (
   | { readonly type: 'snapshot-saved' }
   /** The recovery marker, which records that this disk has lost votes or entries, is durable. */
   | { readonly type: 'doubt-noted' }
+  /** The removal of the recovery marker is durable. */
+  | { readonly type: 'doubt-cleared' }
   /** A snapshot in the local journal includes all entries up to `index`. */
   | { readonly type: 'shortened'; readonly index: number }
 );
@@ -100,7 +102,7 @@ export type ReplicaEffect =
    * journal in a side folder.
    */
   | { readonly type: 'diverged'; readonly index: number }
-  /** Recovery is complete, so the recovery marker can be removed. */
+  /** Recovery is complete, so the driver removes the recovery marker, and confirms with `doubt-cleared`. */
   | { readonly type: 'clear-doubt' }
   | {
       readonly type: 'answer';

@@ -13,6 +13,14 @@ import { RaftMembership } from './membership.ts';
  */
 const appliedMarkId = 0;
 
+/** A record that the journal has not made durable yet. */
+interface PendingRecord {
+  /** Whether it holds a vote or entries. */
+  readonly isPromise: boolean;
+  /** The index of its first entry, if it holds entries. */
+  readonly firstIndex: number | undefined;
+}
+
 export interface RaftPersistentStateOptions {
   readonly id: number;
   /** The membership at the first start. */
@@ -39,8 +47,7 @@ export class RaftPersistentState {
   #written = 0;
   /** The number of votes and log entries that this replica has ever made durable. */
   #mark = 0;
-  /** For each record that is not durable yet, whether it holds a vote or a log entry. */
-  #inFlight: boolean[] = [];
+  #inFlight: PendingRecord[] = [];
   #waiting: { readonly records: number; readonly run: () => void }[] = [];
   /** Records that have become durable since the start. */
   #durable = 0;
@@ -86,6 +93,18 @@ export class RaftPersistentState {
 
   get isAllDurable(): boolean {
     return this.#inFlight.length === 0;
+  }
+
+  /** The end of the durable part of the log. It takes the log's snapshot to be saved. */
+  get lastDurable(): LogPosition {
+    let index = this.#written;
+    for (const { firstIndex } of this.#inFlight) {
+      if (firstIndex !== undefined) index = Math.min(index, firstIndex - 1);
+    }
+
+    const { log } = this;
+    if (index <= log.base.index) return log.base;
+    return { index, term: must(log.termAt(index), 'the term of a written entry') };
   }
 
   get isBallotDurable(): boolean {
@@ -171,7 +190,7 @@ export class RaftPersistentState {
 
   /** Marks the next `records` appended records as durable. */
   durable(records: number): void {
-    for (const isPromise of this.#inFlight.splice(0, records)) if (isPromise) this.#mark++;
+    for (const { isPromise } of this.#inFlight.splice(0, records)) if (isPromise) this.#mark++;
     this.#durable += records;
     const first = this.#waiting.findIndex((each) => each.records > this.#durable);
     for (const { run } of this.#waiting.splice(0, first < 0 ? this.#waiting.length : first)) run();
@@ -194,7 +213,7 @@ export class RaftPersistentState {
       id,
       ballot,
       // Includes the pending writes, because the snapshot takes effect only once those writes are durable.
-      mark: this.#mark + this.#inFlight.filter((isPromise) => isPromise).length,
+      mark: this.#mark + this.#inFlight.filter(({ isPromise }) => isPromise).length,
       marks: marks.all(),
       base: { index, term: must(log.termAt(index), 'the term of what is applied') },
       seats: membership.seatsAt(index),
@@ -252,7 +271,10 @@ export class RaftPersistentState {
   }
 
   #append(record: RaftJournalRecord): void {
-    this.#inFlight.push(record.kind === 'ballot' || record.kind === 'entries');
+    this.#inFlight.push({
+      isPromise: record.kind === 'ballot' || record.kind === 'entries',
+      firstIndex: record.kind === 'entries' ? record.first : undefined,
+    });
     this.#options.append(encodeRaftJournalRecord(record));
   }
 }

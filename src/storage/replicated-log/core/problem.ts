@@ -38,7 +38,7 @@ export function describeReplicaProblem(circumstances: ReplicaCircumstances): str
   if (isStranger) {
     return (
       'The other replicas have started a new log without this one, which has entries of its own and ' +
-      `stays out. ${chooseLog}`
+      `does not join them. ${chooseLog}`
     );
   }
   if (!isMember) {
@@ -50,27 +50,32 @@ export function describeReplicaProblem(circumstances: ReplicaCircumstances): str
   if (disk.isOverdue) return disk.problem;
   if (disk.isFull)
     return 'The disk is full, so this replica cannot vote or store entries. Free some space.';
-  if (recovery?.isInProgress === true) return describeRecovery(recovery, circumstances.linked);
+  if (recovery?.isInProgress === true) return describeRecovery(recovery, circumstances);
   if (!hasLeader) return describeMissingLeader(circumstances);
   if (!isVoter) {
     return 'This replica is not a voter. If it is being added, it becomes one when it has copied the log.';
   }
-  return recovery?.lacksCopy === true
+  return recovery?.isReady === false
     ? 'This replica is copying the log, and is ready when it has it.'
     : undefined;
 }
 
-function describeRecovery(recovery: ReplicaRecovery, linked: ReadonlySet<string>): string {
+function describeRecovery(recovery: ReplicaRecovery, { state, linked }: ReplicaCircumstances): string {
   const { awaited, condition } = recovery;
   if (awaited.length === 0) {
-    return 'This replica stays out until it has recorded a loss of data. If this lasts, check its disk.';
+    return 'This replica takes no part until it has recorded a loss of data. If this lasts, check its disk.';
   }
 
   const why = condition === 'doubted' ? 'may have lost data' : 'is starting';
   const sentences = [
-    `This replica ${why}, and stays out while it waits for ${listMembers(awaited)}.`,
+    `This replica ${why}, and takes no part while it waits for ${listMembers(awaited)}.`,
     reconnect,
   ];
+  if (state.isBlank) {
+    sentences.push(
+      'If this is the first start, start all replicas, and only then wait for them to be ready.',
+    );
+  }
   if (condition === 'doubted' && awaited.some(({ address }) => linked.has(address))) {
     sentences.push('If this replica has a new address, restart the others with it in their lists.');
   }

@@ -67,6 +67,7 @@ export class ReplicaRecovery {
   #hasHeardOfLog = false;
   /** The result of the recovery is being written to disk. */
   #isBeingNoted = false;
+  #isCleared = false;
   #isOver = false;
   #hasTimedOut = false;
 
@@ -107,7 +108,8 @@ export class ReplicaRecovery {
 
   /** Whether the disk has all that it may have held, or the group appears to be new. */
   get isReady(): boolean {
-    if (this.#condition !== 'blank' || this.#isOver) return !this.lacksCopy;
+    if (this.#condition === 'doubted') return this.#isCleared;
+    if (this.#condition === 'whole' || this.#isOver) return true;
 
     const awaitsAllMembers = this.#firstStartMs === Number.POSITIVE_INFINITY;
     return !awaitsAllMembers && this.#judgedMs - this.#sinceMs >= limits.blankReadyMs;
@@ -214,12 +216,21 @@ export class ReplicaRecovery {
     return 'done';
   }
 
-  /** Whether the local log has caught up with the most advanced one that was reported. */
+  /**
+   * Drops the floor, and returns true, once the durable part of the log has reached it and the abstention is
+   * durable too. Later entries may be pending, because a disk under steady writes is never idle.
+   */
   catchUp(): boolean {
-    if (this.#floor === undefined || compareLogPositions(this.#state.log.last, this.#floor) < 0)
-      return false;
+    if (this.#floor === undefined || !this.#state.isBallotDurable) return false;
+    if (compareLogPositions(this.#state.lastDurable, this.#floor) < 0) return false;
+
     this.#floor = undefined;
     return true;
+  }
+
+  /** The recovery marker is gone, so a restart would no longer wait for every voter. */
+  cleared(): void {
+    this.#isCleared = true;
   }
 
   #hasForgotten(responses: readonly RecoveryResponse[]): boolean {

@@ -247,6 +247,9 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
         this.#recovery?.noted();
         this.#recover();
         break;
+      case 'doubt-cleared':
+        this.#recovery?.cleared();
+        break;
       case 'shortened':
         this.#compact(event.index);
         break;
@@ -307,7 +310,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   /** Ends recovery once the disk again has everything that it may have lost. */
   #endRecovery(): void {
     const recovery = this.#recovery;
-    if (recovery === undefined || !this.state.isAllDurable || this.#consensus.isSaving) return;
+    if (recovery === undefined || this.#consensus.isSaving) return;
     if (recovery.catchUp() && recovery.condition === 'doubted') this.#outbox.push({ type: 'clear-doubt' });
   }
 

@@ -136,6 +136,53 @@ describe('readiness', () => {
     expect(cluster.texts(cluster.leader())).toHaveLength(50);
   });
 
+  it.each([20, 600])('a replacement with flushes of %i ms finishes under steady writes', (delayMs) => {
+    const cluster = RaftTestCluster.ready(3);
+    cluster.keepProposing(5);
+    cluster.simulation.runFor(1_000);
+
+    wipe(cluster, 'n1');
+    cluster.host('n1').faults.inject({ kind: 'disk', delayMs });
+    cluster.until(() => isReady(cluster, 'n1'), 'n1 is ready', 60_000);
+    expect(cluster.log('n1').replica.state.isAllDurable).toBe(false);
+
+    // It no longer waits for every voter, even if the power fails at this moment.
+    cluster.crash('n3');
+    cluster.restartWith('n1', {});
+    expect(cluster.eventsOf('n1', 'doubt')).toHaveLength(1);
+    expect(cluster.propose(cluster.leader(), 'a')).toMatchObject({ kind: 'applied' });
+  });
+
+  it('a replacement is not ready while its copy is only in memory', () => {
+    const cluster = RaftTestCluster.ready(3);
+    cluster.propose('n3', 'a');
+    wipe(cluster, 'n1');
+    cluster.problem('n1');
+    cluster.host('n1').faults.inject({ kind: 'disk', delayMs: 600 });
+    cluster.until(() => cluster.texts('n1').includes('a'), 'n1 has applied the copy', 60_000);
+
+    cluster.host('n1').faults.inject({ kind: 'disk', delayMs: 5_000 });
+    expect(cluster.log('n1').replica.state.lastDurable.index).toBeLessThan(2);
+    expect(isReady(cluster, 'n1')).toBe(false);
+  });
+
+  it('the fourth of five replicas that start in turn says to start all before waiting', () => {
+    const cluster = new RaftTestCluster(0);
+    cluster.names.push('n1', 'n2', 'n3', 'n4', 'n5');
+    for (const name of ['n1', 'n2', 'n3']) cluster.boot(name);
+    cluster.leader();
+
+    cluster.boot('n4');
+    cluster.simulation.runFor(10_000);
+    expect(cluster.log('n4').status()).toMatchObject({
+      isReady: false,
+      problem: expect.stringMatching(/waits for replica 5 .* start all replicas, and only then wait/),
+    });
+
+    cluster.boot('n5');
+    cluster.until(() => cluster.names.every((name) => isReady(cluster, name)), 'all are ready');
+  });
+
   it.each([
     ['soon', undefined, true],
     ['never, if it must wait for all', Infinity, false],

@@ -239,14 +239,14 @@ export class ReplicatedLog {
         else this.#snapshots.save();
         break;
       case 'note-doubt':
-        this.#writeMarker(effect.target);
+        this.#changeMarker('doubt-noted', (marker, done) => marker.write(effect.target, done));
         break;
       case 'diverged':
         this.#hasDiverged = true;
         this.close(() => this.#parts.onDiverged?.(effect.index));
         break;
       case 'clear-doubt':
-        this.#parts.note?.clear((failure) => this.#reportMarker(failure));
+        this.#changeMarker('doubt-cleared', (marker, done) => marker.clear(done));
         break;
       case 'answer':
       case 'read-answer':
@@ -348,24 +348,27 @@ export class ReplicatedLog {
     this.#peers.keep(this.#replica.peers.map(({ address }) => address));
   }
 
-  /**
-   * Retries until the recovery marker is written. Until then the replica neither votes nor acknowledges
-   * entries.
-   */
-  #writeMarker(target: RecoveryTarget | undefined): void {
-    const { note, host } = this.#parts;
+  /** Writes or removes the recovery marker, and retries until that succeeds. The replica waits for `type`. */
+  #changeMarker(
+    type: 'doubt-noted' | 'doubt-cleared',
+    change: (marker: PendingRecoveryMarkerFile, done: (failure: string | undefined) => void) => void,
+  ): void {
+    const { note, host, observe } = this.#parts;
+    if (this.#isClosed) return;
     if (note === undefined) {
-      this.#later({ type: 'doubt-noted' });
+      this.#later({ type });
       return;
     }
-    note.write(target, (failure) => {
-      this.#reportMarker(failure);
-      if (failure === undefined) this.#dispatch({ type: 'doubt-noted' });
-      else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#writeMarker(target));
-    });
-  }
 
-  #reportMarker(failure: string | undefined): void {
-    if (failure !== undefined) this.#parts.observe({ type: 'doubt-note-failed', message: failure });
+    change(note, (failure) => {
+      if (failure === undefined) {
+        this.#dispatch({ type });
+        return;
+      }
+
+      observe({ type: 'doubt-note-failed', message: failure });
+      if (!this.#isClosed)
+        host.clock.setTimer(limits.shortenRetryMs, () => this.#changeMarker(type, change));
+    });
   }
 }

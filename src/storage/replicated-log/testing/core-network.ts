@@ -341,6 +341,7 @@ export class ManuallySteppedRaftNetwork {
         break;
       case 'clear-doubt':
         this.disk(at).isDoubted = false;
+        this.do(at, { type: 'doubt-cleared' });
         break;
       case 'answer':
       case 'read-answer':
