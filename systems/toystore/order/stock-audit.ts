@@ -88,7 +88,7 @@ export function describeDisagreement(disagreement: StoreDisagreement): string {
   }
   return (
     `The catalog is empty or older than the orders: ${counts}. It can sell the same toys again. ` +
-    `${restoreBoth} Or compare its GET /ledger with /orders.csv, and reserve the difference with its ` +
-    'POST /orders and a string as request_id.'
+    `${restoreBoth} Without a backup, count your stock, and follow "Rebuild the catalog" in the toy ` +
+    "store's reference."
   );
 }
