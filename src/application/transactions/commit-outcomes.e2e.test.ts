@@ -20,6 +20,9 @@ describe('a commit that a participant has forgotten', () => {
     await shop.database.deleteFrom('holdfast_shop_steps').execute();
     await shop.database.deleteFrom('holdfast_shop_locks').execute();
     expect(await shop.both.status(id)).toMatchObject({ skippable: 'shop', mayAbort: false });
+    await pollExpectation(async () => (await shop.both.status(id)).steps[0].error).toContain(
+      `npx holdfast transactions skip ${id} shop --reason`,
+    );
 
     const reason = 'Restored from a backup.';
     const status = async (action, step) => (await shop.operate(id, action, { step, reason })).status;

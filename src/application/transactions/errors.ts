@@ -12,10 +12,12 @@ import {
   recognizeAcrossCopies,
   sendableDetailsOf,
 } from '../../foundation/std/index.ts';
+import type { ParticipationState } from './core/participation.ts';
 import type { Failure } from './core/record.ts';
 import type { AttemptDeliveryStatus, SagaStepOutcome } from './core/saga.ts';
 import type { StepDefinition } from './define.ts';
 import { limits } from './limits.ts';
+import type { ParticipantStepRequest } from './wire.ts';
 
 /**
  * A transaction was aborted, and the code and message are those of the step that refused. With the code
@@ -104,6 +106,21 @@ export const truncatedErrorText = (error: unknown): string =>
 
 export const transactionApiMisuseError = (text: string): HoldfastError =>
   new HoldfastError('internal', text);
+
+/** A request contradicts a participant's record of its step, so one of their databases has lost data. */
+export function stepConflictError(
+  { id, step, phase }: ParticipantStepRequest,
+  state: ParticipationState | undefined,
+): HoldfastError {
+  const what = `Cannot ${phase} a step that is ${state ?? 'unknown'}.`;
+  if (phase !== 'commit') return transactionApiMisuseError(what);
+
+  return transactionApiMisuseError(
+    `${what} This participant no longer has its vote, as after a restore of its database. Give the commit ` +
+      `up with: npx holdfast transactions skip ${id} ${step} --reason <text>. ` +
+      'Then carry out its effect yourself.',
+  );
+}
 
 /** Converts what a step's code has thrown. A step is irreversible if it is a pivot or a final step. */
 export function stepOutcomeFromError(

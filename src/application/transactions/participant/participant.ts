@@ -11,7 +11,12 @@ import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, participantActionFor } from '../core/participation.ts';
 import type { Failure, OperatorStepDecision } from '../core/record.ts';
 import { decisionQueryDescription } from '../describe-message.ts';
-import { stepRefusalFromError, transactionApiMisuseError, truncatedErrorText } from '../errors.ts';
+import {
+  stepConflictError,
+  stepRefusalFromError,
+  transactionApiMisuseError,
+  truncatedErrorText,
+} from '../errors.ts';
 import { limits } from '../limits.ts';
 import { type StoredStepResult, toStorableActionInput, toStorableStepResult } from '../values.ts';
 import {
@@ -291,8 +296,7 @@ export class TransactionParticipant {
 
     if (reaction.type === 'late') return 'late';
     if (reaction.type === 'repeat') return known as Participation;
-    if (reaction.type === 'conflict')
-      throw transactionApiMisuseError(`Cannot ${phase} a step that is ${known?.state ?? 'unknown'}.`);
+    if (reaction.type === 'conflict') throw stepConflictError(request, known?.state);
 
     const base = known ?? { coordinator, log, id, step, action: request.action };
     if (failure !== undefined) return this.#store(tx, { ...base, state: 'refused', failure });
