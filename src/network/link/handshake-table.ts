@@ -14,6 +14,7 @@ export interface LinkHandshakeTrackerOptions {
   readonly address: string;
   readonly session: string;
   readonly hello: () => Uint8Array;
+  readonly checkHello: LinkHandshakeOptions['checkHello'];
   readonly mac: LinkHandshakeOptions['mac'];
   readonly versions: { readonly min: number; readonly max: number } | undefined;
   readonly seen: (address: string, session: string) => number;
@@ -95,9 +96,9 @@ export class LinkHandshakeTracker {
     readonly pending: HandshakingConnection;
     readonly channel: FrameChannel;
   } {
-    const { host, limits, owner, mac, seen, onInput, onEmpty } = this.#options;
+    const { host, limits, owner, mac, checkHello, seen, onInput, onEmpty } = this.#options;
     const role = expected === undefined ? 'acceptor' : 'dialler';
-    const handshake = new LinkHandshake({ role, own: this.#hello(), expected, mac, seen });
+    const handshake = new LinkHandshake({ role, own: this.#hello(), expected, mac, checkHello, seen });
     const pending = new HandshakingConnection({ handshake, owner, expected, clock: host.clock, limits });
     const channel = new FrameChannel({
       host,

@@ -30,6 +30,8 @@ export interface LinksOptions {
   readonly session: string;
   /** Sent to each peer in the handshake, up to `helloBytesMax` bytes. It is authenticated but not secret. */
   readonly hello?: (() => Uint8Array) | undefined;
+  /** Checks an authenticated peer's `hello`. Returns the problem and its remedy to refuse the peer. */
+  readonly checkHello?: ((hello: Uint8Array) => string | undefined) | undefined;
   /** The key that all processes of the cluster share. Without it, any process without a key can connect. */
   readonly clusterKey?: string | undefined;
   readonly listener: LinkListener;
@@ -78,6 +80,7 @@ export class Links {
       session,
       versions,
       hello: hello ?? (() => new Uint8Array(0)),
+      checkHello: options.checkHello,
       mac: clusterKey === undefined ? undefined : (bytes) => hmacs(clusterKey, bytes),
       seen: (peer, incarnation) => lastSeenConnectionNumber(this.#links.get(peer)?.seen, incarnation),
       owner: {

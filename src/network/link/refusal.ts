@@ -11,6 +11,7 @@ export const connectionRefusalCodes = {
   duplicate: 9,
   busy: 10,
   timeout: 11,
+  unrelated: 12,
 } as const;
 
 export type RefusalReason = keyof typeof connectionRefusalCodes;

@@ -22,6 +22,8 @@ export interface LinkHandshakeOptions {
    * undefined, no proof is sent or required.
    */
   readonly mac?: ((bytes: Uint8Array) => Uint8Array[]) | undefined;
+  /** Returns why a peer with this application data is refused, if it is. */
+  readonly checkHello?: ((payload: Uint8Array) => string | undefined) | undefined;
   /** Returns the number of the last connection that this peer chose as the link (see contest.ts). */
   readonly seen: (address: string, session: string) => number;
 }
@@ -166,6 +168,11 @@ export class LinkHandshake implements Core<LinkHandshakeEvent, LinkHandshakeEffe
       const both = `${own.address} and ${peer.address}`;
       const why = `${both} have different cluster keys: start both with the same one.`;
       this.#refuse('key-wrong', why);
+      return;
+    }
+    const objection = this.#options.checkHello?.(peer.hello);
+    if (objection !== undefined) {
+      this.#refuse('unrelated', objection);
       return;
     }
     if (role === 'dialler') this.#prove();
