@@ -22,7 +22,10 @@ interface FatalOption {
 
 type Provided = 'host' | 'clusterKey' | 'handleTraced' | 'observe' | 'fatal';
 
-/** Without `address`, the replica's address, members and folder come from the environment. */
+/**
+ * Without `address`, the replica's address, members and folder come from the environment. Without `name`, the
+ * store has the service's name.
+ */
 export type StoreOptions = FatalOption & Partial<Omit<CausalStoreOptions, Provided>>;
 
 /** Without `id`, the replica's id, members and folder come from the environment. */
@@ -32,7 +35,7 @@ export type LogOptions = FatalOption &
 
 /**
  * Opens a replica of a causal store in a service: on the service's port, with its logs, metrics and traces,
- * until it stops. Rejects with `failed_precondition` if the journal cannot be opened.
+ * until it stops. Rejects with `failed_precondition` if the name is invalid, or the journal cannot be opened.
  */
 export async function openStore(
   app: FastifyInstance,
@@ -49,7 +52,8 @@ export async function openStore(
   const addresses = members?.map((member) => (typeof member === 'string' ? member : member.address)) ?? [];
   const reportReadiness = createReadinessReporter(context);
   const observe = toAll(logCausalStoreEvents(context.log), countEvents(context.meter), reportReadiness);
-  const all = { ...options, address: address ?? '', members: addresses, folder, observe };
+  const name = options.name ?? context.name;
+  const all = { ...options, name, address: address ?? '', members: addresses, folder, observe };
 
   const store = await new Promise<CausalStore>((resolve, reject) =>
     openCausalStore({ ...all, ...providedBy(context, options) }, (opened) =>

@@ -69,6 +69,8 @@ export const limits = {
   /** Maximum records of one incarnation: 8,900 years at a thousand per second. */
   sequenceMax: 2 ** 48,
   membersMax: 256,
+  /** Maximum length of a store's name, which is that of a service's name. */
+  nameCharactersMax: 63,
   /**
    * Maximum resubmissions remembered for one origin's records. Each comes from a join of 0.8.0 or
    * earlier.

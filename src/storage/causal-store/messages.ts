@@ -10,6 +10,14 @@ export const replicaMessageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, 
 /** The only kind of stream, which carries a snapshot. */
 export const snapshotStreamKind = 1;
 
+/** What a replica says in the link's hello. 0.9.0 and earlier send an empty one, and read none. */
+export interface ReplicaHello {
+  /** The store's name, if it has one. */
+  readonly name: string | undefined;
+  /** The timestamp of the process's start, or 0. */
+  readonly startStamp: number;
+}
+
 /** The sender's identity and applied vector. It is the first message, and is repeated when either changes. */
 export interface PeerHandshakeMessage {
   readonly group: number;
@@ -62,6 +70,19 @@ export interface ReplicationBatchMessage {
 
 const judgements = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
 const writer = new ByteWriter();
+
+export function encodeHello({ name = '', startStamp }: ReplicaHello): Uint8Array {
+  writer.text(name);
+  writer.varint(startStamp);
+  return writer.take();
+}
+
+/** Ignores what a later release may append. Throws `MalformedBytes`. */
+export function decodeHello(bytes: Uint8Array): ReplicaHello {
+  if (bytes.byteLength === 0) return { name: undefined, startStamp: 0 };
+  const reader = new ByteReader(bytes);
+  return { name: reader.text() || undefined, startStamp: reader.varint() };
+}
 
 export function encodeHandshakeMessage(greeting: PeerHandshakeMessage): Uint8Array {
   writer.varint(wireVersion);
@@ -185,7 +206,7 @@ export function decodeSnapshotStreamHeader(bytes: Uint8Array): SnapshotStreamHea
 export interface ReplicaJoinRequest {
   readonly epoch: number;
   readonly node: string;
-  /** For a receiver that fences the sender: the change that has added the sender again since its removal. */
+  /** For a receiver that fences the sender: the start or the addition that has followed its removal. */
   readonly addedBy?: MembershipWriteVersion | undefined;
 }
 

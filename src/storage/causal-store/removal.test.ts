@@ -195,7 +195,6 @@ it.each([
 });
 
 describe('a replica that is removed on both sides of a partition', () => {
-  /** The later removal names the process before the restart. */
   function removedTwice() {
     const cluster = CausalStoreTestCluster.ready(3);
     const partition = cluster.isolate('r3');
@@ -233,7 +232,7 @@ describe('a replica that is removed on both sides of a partition', () => {
   });
 });
 
-it('a removal names the process that it has met, and not the older one of an unaware addition', () => {
+it('a removal holds after an addition by a replica that had missed a restart', () => {
   const cluster = CausalStoreTestCluster.ready(3);
   cluster.changeView('r1', joiner, false);
   cluster.runFor(3_000);
@@ -268,7 +267,7 @@ it('a replica whose removal was lost with a disk stays a member when a copy of i
   expect(cluster.store('r1').view()).toHaveLength(3);
 });
 
-it('a removal names the process that an addition has kept, and not an older one that it has met', () => {
+it('a removal holds at a replica that has met only an earlier process', () => {
   const cluster = CausalStoreTestCluster.ready(3);
   const withoutRemover = cluster.simulation.partition(['r1'], [joiner]);
   restart(cluster);
@@ -287,7 +286,7 @@ it('a removal names the process that an addition has kept, and not an older one 
   expect(memberAt(cluster, 'r1').presence.present).toBe(false);
 });
 
-it('a removal names a process that it has met before a copy of its disk gave up the address', () => {
+it("a removal holds although a copy of the replica's disk had given up the address", () => {
   const cluster = CausalStoreTestCluster.ready(2);
   cluster.simulation.host('copy');
   const partition = cluster.simulation.partition([joiner], ['r1', 'copy']);

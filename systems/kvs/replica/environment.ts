@@ -22,6 +22,7 @@ const schema = {
       variable.list(address, Infinity).parse,
     )
     .optional(),
+  STORE_NAME: variable.text().optional(),
   SHARD_COUNT: variable.custom('unset, as sharding is not supported', () => undefined).optional(),
   QUOTA_MIB: variable.integer(1, limits.quotaMiBMax).optional(),
   CAUSAL_WAIT_MS: variable.integer(0, limits.causalWaitMsMax, 'milliseconds').optional(),
@@ -54,6 +55,8 @@ export interface KvsEnvironment {
   readonly listenOn: string | undefined;
   /** The data folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
+  /** If undefined, the store has the service's name. */
+  readonly storeName: string | undefined;
   /** If undefined, the quota follows the memory limit. */
   readonly quotaMiB: number | undefined;
   readonly causalWaitMs: number | undefined;
@@ -74,6 +77,7 @@ export function readKvsEnvironment(variables: Variables): KvsEnvironment {
     port,
     listenOn,
     folder: folderOf(service, own),
+    storeName: env.STORE_NAME,
     quotaMiB: env.QUOTA_MIB,
     causalWaitMs: env.CAUSAL_WAIT_MS,
     antiEntropyMs: env.ANTI_ENTROPY_MS,

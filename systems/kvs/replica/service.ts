@@ -56,6 +56,7 @@ async function addStore(
   const place = { address: mode.address, members: isReplicated ? mode.members : [], folder };
   const store = await openStore(app, context, {
     ...place,
+    name: environment.storeName,
     causalWaitMs,
     antiEntropyMs,
     quotaBytes,

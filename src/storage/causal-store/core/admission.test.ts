@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
+  decodeReplicaJoinRequest,
   encodeHandshakeMessage,
   encodeHandshakeVerdict,
   encodeReplicaJoinRequest,
@@ -50,6 +51,15 @@ it('a replica asks every peer that does not know it, and repeats that until it i
   expect(asked.map(({ to }) => to)).toEqual([...others, 'b:1', 'd:1']);
 });
 
+it('a join request has no field that 0.8.0 rejects, unless the peer reports a removal', () => {
+  const network = linkedTo([there]);
+
+  judge(network, there, 'rejoin');
+
+  const [request] = network.messages.filter(({ kind }) => kind === replicaMessageKinds.join);
+  expect(decodeReplicaJoinRequest(request.payload).addedBy).toBeUndefined();
+});
+
 it('a replica continues as a new node when a peer of 0.8.0 says that its disk was restored', () => {
   const network = linkedTo([there]);
   const before = network.replica(here).ledger.own;
@@ -64,7 +74,7 @@ it('a replica continues as a new node when a peer of 0.8.0 says that its disk wa
 it('a replica keeps its node when a stranger says that its disk was restored', () => {
   const network = linkedTo([there]);
   const before = network.replica(here).ledger.own;
-  network.do(here, { type: 'peer-up', address: 'c:1' });
+  network.do(here, { type: 'peer-up', address: 'c:1', startStamp: 0 });
 
   judge(network, 'c:1', 'restored');
   network.sync(here);
@@ -99,7 +109,7 @@ function joinedBy(network: ManuallySteppedReplicaNetwork, stranger: string): boo
   const node = testNodeIdFromHexDigit(stranger.slice(0, 1));
   const greeting = { group: 0, address: stranger, node, start: 1, origin: node, applied: new Map() };
   const { greet, join } = replicaMessageKinds;
-  network.do(here, { type: 'peer-up', address: stranger });
+  network.do(here, { type: 'peer-up', address: stranger, startStamp: 0 });
   network.do(here, {
     type: 'message',
     from: stranger,

@@ -80,7 +80,7 @@ export type ReplicaEvent = Time &
     /** The writes quarantined when this incarnation began have been saved to their file. */
     | { readonly type: 'quarantine-kept'; readonly origin: string }
     | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
-    | { readonly type: 'peer-up'; readonly address: string }
+    | { readonly type: 'peer-up'; readonly address: string; readonly startStamp: number }
     | { readonly type: 'peer-down'; readonly address: string }
     /** The peer was silent for this long, or this process was paused for this long. */
     | { readonly type: 'peer-silent'; readonly address: string; readonly silentMs: number }

@@ -1,14 +1,15 @@
 import type { PeerReplication } from './exchange.ts';
+import type { OwnPresence } from './own-presence.ts';
 
 /**
  * Tells an operator why a replica exchanges records with none of the peers that it reaches, and what to do.
  * Undefined if it does exchange records, or reaches no peer.
  */
-export function describeExclusion(exchange: PeerReplication): string | undefined {
+export function describeExclusion(exchange: PeerReplication, presence: OwnPresence): string | undefined {
   if (exchange.hasOpen) return undefined;
   const reached = [...exchange.peers].filter(({ isUp, verdict }) => isUp && verdict !== undefined);
 
-  const fencing = reached.find(({ verdict }) => verdict?.judgement === 'fenced');
+  const fencing = reached.find(({ verdict }) => presence.judgementIn(verdict) === 'fenced');
   if (fencing !== undefined) {
     return `${fencing.address} reports that this replica was removed. Add it to the view, or restart it.`;
   }

@@ -1,4 +1,5 @@
 import { limits } from '../limits.ts';
+import type { OwnPresence } from './own-presence.ts';
 import type { PeerState } from './peer.ts';
 import type { State } from './state.ts';
 import { dominatesVector } from './vector.ts';
@@ -6,6 +7,7 @@ import { dominatesVector } from './vector.ts';
 interface FirstCopyCircumstances {
   readonly state: State;
   readonly peers: Iterable<PeerState>;
+  readonly presence: OwnPresence;
   readonly isReceivingWhole: boolean;
 }
 
@@ -51,10 +53,10 @@ export class FirstCopyWait {
     this.#isWaiting = false;
   }
 
-  update({ state, peers, isReceivingWhole }: FirstCopyCircumstances, nowMs: number): void {
+  update({ state, peers, presence, isReceivingWhole }: FirstCopyCircumstances, nowMs: number): void {
     this.#isJoining = isReceivingWhole;
     for (const { isUp, judgement, verdict, offered, isAskedForWhole, silentSinceMs } of peers) {
-      const isFenced = judgement === 'fenced' || verdict?.judgement === 'fenced';
+      const isFenced = judgement === 'fenced' || presence.judgementIn(verdict) === 'fenced';
       if (!isUp || isFenced || verdict?.judgement === 'foreign') continue;
       this.#heardMs = Math.max(this.#heardMs, silentSinceMs ?? nowMs);
       if (verdict === undefined || offered === undefined) continue;

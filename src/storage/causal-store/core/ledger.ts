@@ -127,6 +127,11 @@ export class JournaledReplicaState {
     return Math.max(Math.floor(wallMs * timestampTicksPerMs), this.#stampMax + 1);
   }
 
+  /** Makes the next timestamps follow one that a peer has reported, unless that is implausible. */
+  followStamp(stamp: number, wallMs: number): void {
+    if (stamp <= highestPlausibleTimestamp(wallMs)) this.#stampMax = Math.max(this.#stampMax, stamp);
+  }
+
   /** Appends a local record. */
   write(record: StoreRecord): void {
     const encoded = { record, bytes: encodeCausalRecord(record) };
@@ -266,7 +271,7 @@ export class JournaledReplicaState {
 
   #continueFromState(): void {
     this.#intake = new CausalDeliveryQueue(this.#state, this.buffers);
-    this.#stampMax = this.#state.stampMax;
+    this.#stampMax = Math.max(this.#stampMax, this.#state.stampMax);
     this.#state.table.onCollected = this.#watch?.collected;
   }
 

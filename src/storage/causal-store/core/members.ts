@@ -26,7 +26,7 @@ const ranks = {
 
 export const highestMembershipWriteRank = 2;
 
-/** What a removal names in place of an incarnation, if the replica has only moved away. */
+/** Marks a removal by which a replica has given up its former address. It keeps nobody out. */
 export const vacated = '0000000000000000';
 
 export interface MemberPresenceLwwRegister {
@@ -43,8 +43,7 @@ const unheardOf: MemberPresenceLwwRegister = {
 export interface AddressToNodeBinding {
   /**
    * For a member, the node bound to its address; undefined means that a replica there must join first, unless
-   * the address was in the initial member list. For a removed member, the incarnation that was removed, or
-   * its node id if it was still joining. An addition keeps that incarnation until a node joins.
+   * the address was in the initial member list. For a former member, `vacated` if it has moved away.
    */
   readonly node: string | undefined;
   readonly by: MembershipWriteVersion;

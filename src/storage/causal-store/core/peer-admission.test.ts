@@ -9,7 +9,7 @@ import {
 } from '../testing/records.ts';
 import { vacated } from './members.ts';
 import { PeerState } from './peer.ts';
-import { buildHandshakeVerdict, decidePeerAdmission, nextOriginOf } from './peer-admission.ts';
+import { buildHandshakeVerdict, decidePeerAdmission } from './peer-admission.ts';
 import type { StoreRecord } from './record.ts';
 import { State } from './state.ts';
 
@@ -70,19 +70,8 @@ describe('the judgement of a greeting', () => {
     ],
     ['is rejoin for a different node at the address', stateOf([opened]), other, 'rejoin'],
     ['is rejoin for an unlisted address', stateOf([], [y]), greetingOf(), 'rejoin'],
-    ['is fenced for the removed incarnation', stateOf([opened, removed]), greetingOf(), 'fenced'],
-    [
-      'is rejoin for a later incarnation of a removed node',
-      stateOf([opened, removed]),
-      greetingOf({ origin: testNodeIdFromHexDigit('d') }),
-      'rejoin',
-    ],
-    [
-      'is fenced for the removed process after it has become a new node',
-      stateOf([opened, removed]),
-      { ...other, origin: nextOriginOf(testNodeIdFromHexDigit('a'), testNodeIdFromHexDigit('c')) },
-      'fenced',
-    ],
+    ['is fenced at a removed address', stateOf([opened, removed]), greetingOf(), 'fenced'],
+    ['is fenced for any node at a removed address', stateOf([opened, removed]), other, 'fenced'],
     [
       'is fenced for a removed node whose concurrent admission arrives later',
       stateOf([opened, removed, admission('a', 1)]),
@@ -99,12 +88,6 @@ describe('the judgement of a greeting', () => {
       'is rejoin at an address that was given up while a node was admitted there',
       stateOf([opened, departure, admission('a', 2)]),
       greetingOf(),
-      'rejoin',
-    ],
-    [
-      'is rejoin once a removed node restarts, although none of its records is known',
-      stateOf([removed]),
-      greetingOf({ origin: testNodeIdFromHexDigit('d'), start: 2 }),
       'rejoin',
     ],
     [

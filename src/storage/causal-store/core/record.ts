@@ -80,8 +80,8 @@ export interface MemberChange extends RecordHead {
   readonly address: string;
   readonly present: boolean;
   /**
-   * For an admission, the joining node. For a removal, the incarnation that was bound to the address, which
-   * is kept out from now on. For an operator's addition, the incarnation that was removed, if it is known.
+   * The joining node of an admission, or `vacated` if the replica has moved away. An operator's change names
+   * nobody. In 0.9.0 and earlier it named a process, which no longer matters.
    */
   readonly who: string | undefined;
   /**

@@ -247,8 +247,8 @@ describe('a network partition', () => {
     network.wait(10_000);
     const restarted = new ManuallySteppedReplicaNetwork([a], 100);
     const greetings = restarted.messages;
-    restarted.do(a, { type: 'peer-up', address: b });
-    network.do(b, { type: 'peer-up', address: a });
+    restarted.do(a, { type: 'peer-up', address: b, startStamp: 0 });
+    network.do(b, { type: 'peer-up', address: a, startStamp: 0 });
     network.messages.length = 0;
     for (const { kind, payload } of greetings) network.deliver({ from: a, to: b, kind, payload });
     // This is a different node, so its records are not accepted until it joins. The pull delay that follows a

@@ -91,17 +91,15 @@ export class State {
       if (!this.claims.isWithin(origin, this.applied)) return false;
       speakers.push(origin);
     }
-    for (const { presence, binding } of this.members.all()) {
-      if (presence.present || this.#isClaimedByAll(presence.by, speakers)) continue;
-      if (binding.node === undefined) return false;
-      speakers.push(binding.node);
+    for (const { presence } of this.members.all()) {
+      if (!presence.present && !this.#isClaimedByAll(presence.by, speakers)) return false;
     }
     return this.claims.settle(speakers);
   }
 
   /**
    * Whether all these members have seen a removal. Until then one of them may still accept and forward the
-   * removed replica's records, so that replica counts as a member.
+   * removed replica's records, so nothing becomes stable.
    */
   #isClaimedByAll({ origin, sequence }: CausalRecordId, speakers: readonly string[]): boolean {
     if (origin === '') return true;

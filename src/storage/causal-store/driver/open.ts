@@ -12,6 +12,7 @@ import {
 import type { JournaledReplicaStateHooks } from '../core/ledger.ts';
 import { CausalReplicaCore } from '../core/replica.ts';
 import { type BufferLimits, limits } from '../limits.ts';
+import { problemOfStoreName } from './name.ts';
 import type { StoreEvent } from './results.ts';
 import { CausalStore } from './store.ts';
 
@@ -21,6 +22,11 @@ export interface CausalStoreOptions {
   readonly address: string;
   /** All replicas including this one, in any order. Omit it for a standalone store. */
   readonly members?: readonly string[] | undefined;
+  /**
+   * Keeps unrelated stores apart: a peer with another name is refused, and one without a name is accepted.
+   * It has 1 to 63 letters, digits, dots, dashes and underscores. It is not stored.
+   */
+  readonly name?: string | undefined;
   /** The journal's folder. If undefined, nothing outlives the process. */
   readonly folder: string | undefined;
   /** Authenticates peers. Without it, any process that can connect is trusted. */
@@ -55,6 +61,12 @@ export type OpenedStore =
 /** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
 export function openCausalStore(options: CausalStoreOptions, done: (opened: OpenedStore) => void): void {
   const { host, address, members = [], folder, observe = ignore } = options;
+  const nameProblem = problemOfStoreName(options.name);
+  if (nameProblem !== undefined) {
+    host.clock.setTimer(0, () => done({ ok: false, message: nameProblem }));
+    return;
+  }
+
   const newId = (): string => Buffer.from(host.random.bytes(8)).toString('hex');
   const replica = replicaOf(options, newId);
   const live = (
@@ -70,6 +82,7 @@ export function openCausalStore(options: CausalStoreOptions, done: (opened: Open
       snapshotBytes,
       folder,
       address,
+      name: options.name,
       session: newId(),
       clusterKey: options.clusterKey,
       traces: new MessageTraces('store copy', options.handleTraced),

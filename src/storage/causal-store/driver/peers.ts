@@ -15,16 +15,19 @@ import type { IncrementalSnapshotScan } from '../core/scan.ts';
 import { describeReplicaMessage } from '../describe-message.ts';
 import { limits } from '../limits.ts';
 import {
+  decodeHello,
   decodeSnapshotStreamHeader,
+  encodeHello,
   encodeSnapshotStreamHeader,
   replicaMessageKinds,
   type SnapshotStreamHeader,
   snapshotStreamKind,
 } from '../messages.ts';
+import { refusalOfHello } from './name.ts';
 
 /** Events from peers, as passed to the core. */
 export interface PeerListener {
-  up(address: string): void;
+  up(address: string, startStamp: number): void;
   down(address: string): void;
   silent(address: string): void;
   heard(address: string): void;
@@ -46,6 +49,9 @@ export interface PeerListener {
 export interface PeerLinksOptions {
   readonly host: Host;
   readonly address: string;
+  /** The store's name. */
+  readonly name: string | undefined;
+  readonly startStamp: () => number;
   readonly session: string;
   readonly clusterKey: string | undefined;
   /** No records are queued while more than this waits to be sent. */
@@ -68,18 +74,20 @@ export class PeerLinks {
 
   constructor(options: PeerLinksOptions) {
     this.#options = options;
-    const { host, address, session, clusterKey, observe, listener, traces } = options;
+    const { host, address, name, session, clusterKey, observe, listener, traces } = options;
     this.#links = new Links({
       host,
       address,
       session,
+      hello: () => encodeHello({ name, startStamp: options.startStamp() }),
+      checkHello: (hello) => refusalOfHello(name, hello),
       ...(clusterKey === undefined ? {} : { clusterKey }),
       observe,
       describe: describeReplicaMessage,
       listener: {
-        up: (link) => {
+        up: (link, { hello }) => {
           this.#up.set(link.address, link);
-          listener.up(link.address);
+          listener.up(link.address, decodeHello(hello).startStamp);
         },
         down: (link) => {
           this.#up.delete(link.address);

@@ -41,6 +41,7 @@ function peersOn(host: Host, address: string, listener: PeerListener): PeerLinks
   const peers = new PeerLinks({
     host,
     address,
+    startStamp: () => 0,
     session: address,
     clusterKey: undefined,
     queueBytesMax: 1024 * 1024,

@@ -10,7 +10,6 @@ import type {
   ReplicaEvent,
   ViewChangeResult,
 } from '../core/events.ts';
-import { describeExclusion } from '../core/exclusion.ts';
 import { timestampTicksPerMs } from '../core/ledger.ts';
 import { versionOf } from '../core/record.ts';
 import type { CausalReplicaCore } from '../core/replica.ts';
@@ -44,6 +43,7 @@ export interface CausalStoreDependencies {
   readonly snapshotBytes: number;
   readonly folder: string | undefined;
   readonly address: string;
+  readonly name: string | undefined;
   readonly session: string;
   readonly clusterKey: string | undefined;
   readonly traces: MessageTraces;
@@ -100,13 +100,15 @@ export class CausalStore {
     this.#peers = new PeerLinks({
       host,
       address,
+      name: parts.name,
+      startStamp: () => replica.startStamp,
       session,
       clusterKey,
       traces,
       queueBytesMax: replica.ledger.buffers.linkQueueBytesMax,
       observe: (event) => observe({ type: 'link', event }),
       listener: {
-        up: (peer) => this.#do({ type: 'peer-up', address: peer }),
+        up: (peer, startStamp) => this.#do({ type: 'peer-up', address: peer, startStamp }),
         down: (peer) => this.#do({ type: 'peer-down', address: peer }),
         silent: (peer) => this.#do({ type: 'peer-silent', address: peer, silentMs: limits.cutMs }),
         heard: (peer) => this.#do({ type: 'peer-heard', address: peer }),
@@ -211,7 +213,7 @@ export class CausalStore {
 
   /** The live members. `problem` says why this replica takes no part, if so, and what to do. */
   status(): { readonly view: readonly string[]; readonly problem: string | undefined } {
-    const problem = this.#disk.problem ?? describeExclusion(this.#replica.exchange) ?? this.#copyProblem;
+    const problem = this.#disk.problem ?? this.#replica.exclusion ?? this.#copyProblem;
     return { view: this.view(), problem };
   }
 

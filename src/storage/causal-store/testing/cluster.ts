@@ -23,6 +23,8 @@ export interface ClusterOptions {
   readonly profile?: FaultProfile;
   /** Overrides the default options of every store. */
   readonly store?: Partial<CausalStoreOptions>;
+  /** The name of the store at each replica that has one. It is read at every start. */
+  readonly storeNames?: Readonly<Record<string, string | undefined>>;
 }
 
 /** An event that a replica reported. */
@@ -195,6 +197,7 @@ export class CausalStoreTestCluster {
         host,
         address: this.placeOf(name),
         members: members.map((member) => this.placeOf(member)),
+        name: this.#options.storeNames?.[name],
         folder: '/data',
         segmentBytes: 64 * 1024,
         fatal: () => this.simulation.after(0, () => this.host(name).crash('process')),

@@ -70,8 +70,8 @@ export class ManuallySteppedReplicaNetwork {
 
   /** Reports to both sides that their link is up. */
   link(one: string, two: string): void {
-    this.do(one, { type: 'peer-up', address: two });
-    this.do(two, { type: 'peer-up', address: one });
+    this.do(one, { type: 'peer-up', address: two, startStamp: this.replica(two).startStamp });
+    this.do(two, { type: 'peer-up', address: one, startStamp: this.replica(one).startStamp });
   }
 
   /** Takes the next batch of records for a peer from its sender, as a link with spare capacity would. */
