@@ -5,16 +5,18 @@ import type { JobEnqueuer } from './enqueue.ts';
 import { refuse } from './errors.ts';
 import { limits } from './limits.ts';
 import type { ResolvedQueueConfig } from './options.ts';
+import type { ScheduleRunner } from './schedules.ts';
 import type { JobRow } from './schema.ts';
 import { findJob, listJobs, queueStatus } from './status.ts';
 import type { JobStore } from './store.ts';
-import { type JobsStatus, jobsPath } from './wire.ts';
+import { type JobsStatus, jobsPath, type QueueStatus } from './wire.ts';
 import { restoreDeduplicationKeys } from './worker/outcomes.ts';
 
 interface Parts {
   readonly plans: readonly ResolvedQueueConfig[];
   readonly store: JobStore;
   readonly enqueuer: JobEnqueuer;
+  readonly schedules: ScheduleRunner | undefined;
   readonly context: ServiceContext;
   poll(): void;
 }
@@ -51,6 +53,7 @@ export function jobEndpoints(parts: Parts): Endpoint[] {
     action('retry', retry),
     action('cancel', cancel),
     action('run', run),
+    action('resume', resume),
   ];
 }
 
@@ -59,7 +62,7 @@ const nowMsOf = ({ context }: Parts): number => Math.floor(context.host.clock.wa
 async function status(parts: Parts): Promise<JobsStatus> {
   const { store, plans } = parts;
   const nowMs = nowMsOf(parts);
-  const queues = await queueStatus(store, plans, nowMs);
+  const queues = (await queueStatus(store, plans, nowMs)).map((queue) => withClockWait(parts, queue));
 
   const lists = queues
     .filter(({ dead }) => dead > 0)
@@ -67,6 +70,13 @@ async function status(parts: Parts): Promise<JobsStatus> {
 
   const deadLetters = (await Promise.all(lists)).flat().sort((a, b) => (a.id < b.id ? -1 : 1));
   return { queues, deadLetters: deadLetters.slice(0, limits.listLengthMax) };
+}
+
+function withClockWait({ schedules }: Parts, queue: QueueStatus): QueueStatus {
+  const { name, schedule = null, nextMs: next = null } = queue;
+  return schedules?.isWaitingForClock(name, { schedule, next })
+    ? { ...queue, isWaitingForClock: true }
+    : queue;
 }
 
 async function show(parts: Parts, body: Body): Promise<object> {
@@ -134,6 +144,16 @@ async function run(parts: Parts, body: Body): Promise<object> {
 
   const [id] = await enqueuer.add(plan.type, [body.payload]);
   return { id };
+}
+
+async function resume(parts: Parts, body: Body): Promise<object> {
+  const { plans, schedules, context } = parts;
+  const name = queueIn(parts, body);
+  const isSchedule = plans.some((plan) => plan.name === name && plan.timing !== undefined);
+  if (!isSchedule || schedules === undefined)
+    throw new HoldfastError('not_found', `${context.name} has no schedule ${name}.`);
+
+  return { nextMs: await schedules.resume(name) };
 }
 
 function textIn(body: Body, field: string): string {

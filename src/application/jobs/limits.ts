@@ -70,8 +70,10 @@ export const limits = {
 
   /** A due time of a schedule counts as missed when it is this late. */
   missedAfterMs: 10_000,
-  /** A schedule waits for a clock that has gone back by at most this much, so that no due time runs twice. */
-  clockStepBackMsMax: 3_600_000,
+  /** A schedule reports that it waits for the clock only if the clocks differ by more than this. */
+  clockSkewMsMax: 60_000,
+  /** A schedule that waits for the clock repeats its warning at this interval. */
+  clockWarningIntervalMs: 600_000,
   /** The maximum number of runs of one schedule that may be waiting to start. */
   backlogMax: 100,
 

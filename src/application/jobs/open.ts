@@ -66,7 +66,14 @@ export async function openJobRuntime(options: AnyJobOptions, scope: ServiceConte
   };
 
   return {
-    endpoints: jobEndpoints({ plans, store, enqueuer, context: scope, poll: () => worker.poll() }),
+    endpoints: jobEndpoints({
+      plans,
+      store,
+      enqueuer,
+      schedules,
+      context: scope,
+      poll: () => worker.poll(),
+    }),
     start() {
       worker.start();
       counting.within(0);

@@ -5,7 +5,12 @@
  * During a rollout, instances may disagree about a schedule. The instance that started last stores its own.
  * An instance with a different schedule marks the row as contested whenever its own schedule is due. If no
  * instance with the stored schedule clears the mark in time, the contesting instance stores its schedule.
+ *
+ * A schedule never moves its next due time back by itself. If that time lies too far ahead, either a clock
+ * was ahead or this one is behind, and the two look the same. So it waits and warns, until the clock catches
+ * up or an operator resumes it.
  */
+import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import { lastDueTime, type ScheduleDueTimes, scheduleDueTimesOf } from './due-times.ts';
 import type { JobEnqueuer } from './enqueue.ts';
@@ -20,6 +25,8 @@ interface Entry extends ScheduleTiming {
   checkAtMs: number;
   /** When this instance last read the schedule's row. */
   checkedAtMs: number;
+  /** When this instance last warned that the schedule waits for the clock, on the monotonic clock. */
+  warnedAtMs?: number | undefined;
   contest?: Contest | undefined;
 }
 
@@ -81,12 +88,44 @@ export class ScheduleRunner {
    */
   async adopt(): Promise<void> {
     for (const entry of this.#entries) {
-      entry.checkAtMs = await this.#store.transaction(async (query) => {
-        const row = await this.#lockRow(query, entry);
-        const nextMs = this.#firstMs(entry, row, this.#nowMs() + 1);
-        return this.#save(query, entry, nextMs);
+      const nextMs = await this.#store.transaction(async (query) => {
+        const row = await this.#store.lockQueue(query, entry.name);
+        return this.#save(query, entry, this.#firstMs(entry, row, this.#nowMs() + 1));
       });
+      this.#checkAt(entry, nextMs);
     }
+  }
+
+  /** Whether the stored schedule of this name is due later than it could be by this instance's clock. */
+  isWaitingForClock(name: string, { schedule, next }: Pick<JobQueueRow, 'schedule' | 'next'>): boolean {
+    const entry = this.#entries.find((each) => each.name === name);
+    return entry?.times.text === schedule && next !== null && this.#liesTooFarAhead(entry, next);
+  }
+
+  /**
+   * Lets a schedule that waits for the clock continue from now, and returns its next due time. Due times that
+   * have run already may then run again. Throws `failed_precondition` if it does not wait for the clock.
+   */
+  async resume(name: string): Promise<number> {
+    const entry = must(
+      this.#entries.find((each) => each.name === name),
+      'a schedule',
+    );
+
+    const nextMs = await this.#store.transaction(async (query) => {
+      const row = await this.#store.lockQueue(query, name);
+      if (!this.isWaitingForClock(name, row)) {
+        throw new HoldfastError(
+          'failed_precondition',
+          `The schedule ${name} is not waiting for the clock.`,
+        );
+      }
+
+      const nowMs = this.#nowMs();
+      return this.#save(query, entry, entry.times.after(nowMs), nowMs);
+    });
+    this.#checkAt(entry, nextMs);
+    return nextMs;
   }
 
   /**
@@ -105,11 +144,11 @@ export class ScheduleRunner {
       const nowMs = this.#nowMs();
       this.#startedMs = Math.min(this.#startedMs, nowMs);
 
-      const hasClockGoneBack = entry.checkedAtMs > nowMs + limits.clockStepBackMsMax;
+      const hasClockGoneBack = entry.checkedAtMs > nowMs + limits.clockSkewMsMax;
       if (entry.checkAtMs > nowMs && !hasClockGoneBack) continue;
 
       const fired = await this.#store.transaction((query) => this.#fire(query, entry));
-      entry.checkAtMs = fired.checkAtMs;
+      this.#checkAt(entry, fired.checkAtMs);
       entry.checkedAtMs = nowMs;
       entry.contest = fired.contest;
 
@@ -122,7 +161,7 @@ export class ScheduleRunner {
 
   async #fire(query: RunSql, entry: Entry): Promise<Fired> {
     const { name, times, catchUp, overlap } = entry;
-    const row = await this.#lockRow(query, entry);
+    const row = await this.#store.lockQueue(query, name);
     const nowMs = this.#nowMs();
 
     const storesOtherSchedule = row.schedule !== times.text && row.next !== null;
@@ -158,24 +197,30 @@ export class ScheduleRunner {
     return { checkAtMs, runCount: runs.length, warning };
   }
 
-  /** Locks the schedule's row, and forgets its times if a clock that was far ahead has written them. */
-  async #lockRow(query: RunSql, { name, times }: Entry): Promise<JobQueueRow> {
-    const row = await this.#store.lockQueue(query, name);
-    const latestMs = this.#nowMs() + limits.clockStepBackMsMax;
+  /** Sets when the schedule's row is read next, and warns if the schedule waits for the clock. */
+  #checkAt(entry: Entry, atMs: number): void {
+    if (!this.#liesTooFarAhead(entry, atMs)) {
+      entry.checkAtMs = atMs;
+      entry.warnedAtMs = undefined;
+      return;
+    }
 
-    const hasRunAhead = row.fired !== null && row.fired > latestMs;
-    // The wrong clock may have been corrected before the schedule was due.
-    const waitsAhead = row.schedule === times.text && row.next !== null && row.next > times.after(latestMs);
-    if (!hasRunAhead && !waitsAhead) return row;
+    // An operator may resume the schedule at another instance.
+    entry.checkAtMs = this.#nowMs() + limits.idlePollMs;
 
-    const next = new Date(row.next ?? latestMs).toJSON();
-    const error = `It was waiting for ${next}, because a clock was ahead. It continues from now.`;
-    this.#context.log.warn({ status: 'schedule reset', schedule: name, error });
+    const steadyMs = this.#context.host.clock.nowMs();
+    if (steadyMs - (entry.warnedAtMs ?? -Infinity) < limits.clockWarningIntervalMs) return;
+    entry.warnedAtMs = steadyMs;
 
-    const text = 'UPDATE holdfast_job_queues SET fired = :fired WHERE service = :service AND name = :name';
-    const fired = hasRunAhead ? null : row.fired;
-    await query(text, { name, fired });
-    return { ...row, fired, next: null };
+    const error =
+      `It waits until ${new Date(atMs).toJSON()}, because this clock is behind or a clock was ahead. ` +
+      `If it is ${new Date(this.#nowMs()).toJSON()} now, let it continue from now: ` +
+      `npx holdfast jobs resume ${this.#context.name} ${entry.name}`;
+    this.#context.log.warn({ status: 'schedule waits for the clock', schedule: entry.name, error });
+  }
+
+  #liesTooFarAhead({ times }: Entry, dueMs: number): boolean {
+    return dueMs > times.after(this.#nowMs() + limits.clockSkewMsMax);
   }
 
   /** Applies `catchUp`: returns the first due time from `firstMs` on that is to become a run. */

@@ -25,6 +25,8 @@ export interface QueueStatus {
   /** For a schedule: its expression or interval, and its next due time. */
   readonly schedule?: string | undefined;
   readonly nextMs?: number | undefined;
+  /** Set for a schedule that skips due times until `nextMs`, because a clock is behind or was ahead. */
+  readonly isWaitingForClock?: true | undefined;
 }
 
 export interface JobDetails {

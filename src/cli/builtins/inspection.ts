@@ -123,7 +123,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
   {
     name: 'jobs',
     args: '<what> [name...]',
-    summary: 'list jobs and schedules (ls), or show, retry, cancel or run one',
+    summary: 'list jobs and schedules (ls), or show, retry, cancel, run or resume one',
     group: looking,
     yieldsToSystem: true,
     options: [['--json', 'for programs']],
@@ -139,6 +139,10 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ],
       ['npx holdfast jobs cancel mail <id>', 'discard a job; "all" takes dead letters'],
       ['npx holdfast jobs run mail nightly', 'run a schedule now, or a job with a payload in JSON'],
+      [
+        'npx holdfast jobs resume mail nightly',
+        'let a schedule that waits for the clock continue from now',
+      ],
     ],
     load: async () => (await import('../commands/jobs.ts')).runJobsCommand,
   },

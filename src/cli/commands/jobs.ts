@@ -21,14 +21,14 @@ import {
 
 const usage =
   'Use: jobs ls [service [name]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
-  'or run <service> <name> [payload]';
+  'run <service> <name> [payload], or resume <service> <schedule>';
 
 /** The minimum and maximum number of arguments of each action. */
 const arities = new Map(
-  Object.entries({ ls: [0, 2], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3] }),
+  Object.entries({ ls: [0, 2], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3], resume: [2, 2] }),
 );
 
-/** The command `holdfast jobs ls|show|retry|cancel|run`. */
+/** The command `holdfast jobs ls|show|retry|cancel|run|resume`. */
 export const runJobsCommand: CliCommandHandler = async (invocation) => {
   const { args, out, options } = invocation;
   const [action = '', ...rest] = args;
@@ -81,6 +81,10 @@ async function act(
     const result = await post<{ id: string }>('run', { name: target, payload: payloadIn(detail) });
     return [result, [`Enqueued ${target} as ${result.id}.`]];
   }
+  if (action === 'resume') {
+    const result = await post<{ nextMs: number }>('resume', { name: target });
+    return [result, [`${target} continues from now. Its next run is at ${formatIsoTime(result.nextMs)}.`]];
+  }
   const result = await post<{ count: number }>(String(action), { id: target, name: detail });
   return [result, [`${action === 'retry' ? 'Retrying' : 'Cancelled'} ${plural(result.count, 'job')}.`]];
 }
@@ -111,12 +115,19 @@ function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: T
   const schedules = queues.flatMap(({ service, name, schedule, nextMs = 0 }) =>
     schedule === undefined ? [] : [[service, name, schedule, formatIsoTime(nextMs)]],
   );
+  const clockWaits = queues
+    .filter(({ isWaitingForClock }) => isWaitingForClock)
+    .flatMap(({ service, name }) => [
+      `${name} waits for the clock: either the clock of ${service} is behind, or a clock was ahead.`,
+      `If the clock is right now, let it continue from now: npx holdfast jobs resume ${service} ${name}`,
+    ]);
   const dead = statuses.flatMap(({ service, deadLetters }) =>
     deadLetters.map(({ id, name, attempts, error = '-' }) => [service, id, name, attempts, error]),
   );
   return [
     ...formatTableUnlessEmpty(out, 'SERVICE,NAME,DELAYED,DUE,RUNNING,RETRYING,DEAD,AGE', counts),
     ...formatTableUnlessEmpty(out, 'SERVICE,SCHEDULE,TIMES,NEXT RUN', schedules),
+    ...clockWaits.map(withoutControlCharacters),
     ...formatTableUnlessEmpty(out, 'SERVICE,DEAD LETTER,NAME,FAILURES,ERROR', dead),
   ];
 }

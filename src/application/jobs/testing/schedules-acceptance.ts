@@ -32,6 +32,7 @@ export function defineScheduleAcceptanceTests(database): void {
   describe('due times', () => dueTimes(start));
   describe('releases', () => releases(start));
   describe('a clock that goes back', () => clockGoingBack(start));
+  describe('a schedule that a clock has left a day ahead', () => resuming(start));
 }
 
 function dueTimes(start): void {
@@ -142,58 +143,17 @@ function releases(start): void {
   });
 }
 
+function setClockBack(hours) {
+  const { now } = Date;
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - hours * hourMs);
+  onTestFinished(() => clock.mockRestore());
+  return clock;
+}
+
+const clockWarningsOf = ({ lines }) =>
+  lines.filter(({ status }) => status === 'schedule waits for the clock');
+
 function clockGoingBack(start): void {
-  function setClockBack(hours) {
-    const { now } = Date;
-    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - hours * hourMs);
-    onTestFinished(() => clock.mockRestore());
-  }
-  const warningsOf = ({ lines }) => lines.filter(({ status }) => status === 'schedule reset');
-
-  it.each([
-    ['keeps running', false],
-    ['is restarted', true],
-  ])(
-    'warns and continues from now, if the clock was a day ahead and the service %s',
-    async (_, restarts) => {
-      const shop = await start(hourly());
-      await shop.runAt(25.5);
-      if (restarts) await shop.all.stop('shop');
-      setClockBack(24);
-      if (restarts) await shop.add(hourly());
-
-      await shop.runAt(1.6);
-      await expectEventually(shop.nextHour).toBe(2);
-
-      await shop.runAt(2, 3);
-      expect(await shop.hours()).toEqual([25, 2, 3]);
-      expect(warningsOf(shop)).toMatchObject([{ schedule: 'tick' }]);
-    },
-  );
-
-  it("runs a schedule with catchUp 'none', if its instance started while the clock was ahead", async () => {
-    const shop = await start(hourly({ catchUp: 'none' }));
-    setClockBack(24);
-
-    // `runJobs` waits only for what is due, and nothing is until the worker has noticed the step back.
-    await shop.runAt(-23.4);
-    await expectEventually(shop.nextHour).toBe(-23);
-
-    await shop.runAt(-23, -22);
-    expect(await shop.hours()).toEqual([-23, -22]);
-  });
-
-  it('continues from now, if the clock was corrected before the first run', async () => {
-    const shop = await start(hourly());
-    await shop.all.stop('shop');
-    setClockBack(24);
-    await shop.add(hourly());
-
-    await shop.runAt(-23);
-    expect(await shop.hours()).toEqual([-23]);
-    expect(warningsOf(shop)).toHaveLength(1);
-  });
-
   it.each([
     ['the same schedule', '0 * * * *', [1, 2]],
     ['a changed schedule', '0,30 * * * *', [1, 1.5, 2]],
@@ -206,6 +166,86 @@ function clockGoingBack(start): void {
 
     await shop.runAt(0.5, 1, 1.5, 2);
     expect(await shop.hours()).toEqual(hours);
-    expect(warningsOf(shop)).toEqual([]);
+  });
+
+  it('repeats nothing, and continues by itself, if the clock is a day behind for a while', async () => {
+    const options = hourly({ catchUp: 'all' });
+    const shop = await start(options);
+    await shop.runAt(1, 2);
+    await shop.all.stop('shop');
+    const wrongClock = setClockBack(24);
+    await shop.add(options);
+    await shop.runAt(-21);
+    expect(await shop.queue()).toMatchObject({ isWaitingForClock: true });
+
+    wrongClock.mockRestore();
+    await shop.runAt(3.5);
+    expect(await shop.hours()).toEqual([1, 2, 3]);
+    expect(await shop.queue()).not.toHaveProperty('isWaitingForClock');
+  });
+
+  it('does not warn of a clock that is a few seconds behind', async () => {
+    const shop = await start(hourly());
+    await shop.runAt(1);
+    await shop.all.stop('shop');
+    setClockBack(0.01);
+    await shop.add(hourly());
+
+    expect(await shop.queue()).not.toHaveProperty('isWaitingForClock');
+    expect(clockWarningsOf(shop)).toEqual([]);
+  });
+}
+
+function resuming(start): void {
+  it.each([
+    ['keeps running', false],
+    ['is restarted', true],
+  ])('waits and warns until it is resumed, if the service %s', async (_, restarts) => {
+    const shop = await start(hourly());
+    await shop.runAt(25.5);
+    if (restarts) await shop.all.stop('shop');
+    setClockBack(24);
+    if (restarts) await shop.add(hourly());
+
+    await shop.runAt(2.5);
+    await expectEventually(() => clockWarningsOf(shop)).toMatchObject([
+      { error: expect.stringContaining('holdfast jobs resume shop tick') },
+    ]);
+    expect([await shop.hours(), await shop.nextHour()]).toEqual([[25], 26]);
+
+    await shop.operate('resume', { name: 'tick' });
+    await shop.runAt(3, 4);
+    expect(await shop.hours()).toEqual([25, 3, 4]);
+  });
+
+  it('continues at an instance that did not get the request', async () => {
+    const shop = await start(hourly());
+    await shop.all.stop('shop');
+    setClockBack(24);
+    await shop.add(hourly());
+
+    // This is what `resume` stores at another instance.
+    const next = (await shop.queue()).nextMs - 24 * hourMs;
+    await shop.db().updateTable('holdfast_job_queues').set({ next }).execute();
+    await shop.runAt(-23);
+    expect(await shop.hours()).toEqual([-23]);
+  });
+
+  it("runs a schedule with catchUp 'none', if its instance started while the clock was ahead", async () => {
+    const shop = await start(hourly({ catchUp: 'none' }));
+    setClockBack(24);
+    await shop.runAt(-23.4);
+
+    await shop.operate('resume', { name: 'tick' });
+    await shop.runAt(-23, -22);
+    expect(await shop.hours()).toEqual([-23, -22]);
+  });
+
+  it('refuses to resume a schedule that does not wait, or does not exist', async () => {
+    const shop = await start(hourly());
+    const errorOf = async (name) => (await shop.operate('resume', { name })).text();
+
+    expect(await errorOf('tick')).toContain('The schedule tick is not waiting for the clock.');
+    expect(await errorOf('tock')).toContain('shop has no schedule tock.');
   });
 }

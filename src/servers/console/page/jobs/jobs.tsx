@@ -53,6 +53,7 @@ function Queues({ service, queues }: Status) {
           ) : (
             <td>
               {formatDateAndTime(nextMs)} <code>{schedule}</code>{' '}
+              {queue.isWaitingForClock && <strong>waits for the clock </strong>}
               <button type="button" onClick={act(service, name, 'run', `Enqueued ${name}.`)}>
                 Run now
               </button>
