@@ -1,5 +1,4 @@
 import { randomInt } from 'node:crypto';
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { HoldfastError } from '../std/index.ts';
@@ -27,20 +26,27 @@ export async function freePort(options: FreePortOptions = {}): Promise<number> {
   throw new HoldfastError('unavailable', `No port from ${portMin} to ${portMax} is free.`);
 }
 
+const reservedPorts = new Set<number>();
+
 /**
  * Reserves a port until this process ends, and returns false if a process has reserved it already.
  *
- * A chosen port looks free until its server has started, so another process could choose it too. The
- * reservation is the UDP port of the same number: it does not hinder a TCP server, and needs no clean-up.
+ * A chosen port looks free until its server has started, so another process could choose it too. On Linux,
+ * the reservation is an abstract socket that is named after the port: it occupies no port, and needs no
+ * clean-up. Elsewhere, only this process knows its reservations.
  */
 export async function reservePort(port: number): Promise<boolean> {
-  const socket = createSocket('udp4').unref();
+  if (reservedPorts.has(port)) return false;
+  reservedPorts.add(port);
+  if (process.platform !== 'linux') return true;
+
   try {
-    await once(socket.bind({ address: '127.0.0.1', port, exclusive: true }), 'listening');
+    const reservation = createServer((socket) => socket.destroy()).unref();
+    await once(reservation.listen({ path: `\0holdfast-port-${port}`, exclusive: true }), 'listening');
     return true;
   } catch (error) {
-    socket.close();
-    // Where UDP is forbidden, ports are chosen without reservations.
+    reservedPorts.delete(port);
+    // Where such sockets are forbidden, ports are chosen without reservations.
     return (error as NodeJS.ErrnoException).code !== 'EADDRINUSE';
   }
 }

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePort, isPortFree } from './index.ts';
@@ -11,7 +12,17 @@ describe('freePort', () => {
     await expect(freePort({ portMin: port, portMax: port })).rejects.toThrow('No port from');
   });
 
-  it('leaves a port to the process that chose it, although its server has not started', async () => {
+  it('returns a port that a UDP server can bind', async () => {
+    const port = await freePort();
+    const socket = createSocket('udp4');
+    onTestFinished(() => void socket.close());
+
+    await once(socket.bind(port), 'listening');
+    expect(socket.address().port).toBe(port);
+  });
+
+  const onLinux = it.runIf(process.platform === 'linux');
+  onLinux('leaves a port to the process that chose it, although its server has not started', async () => {
     const program = `
       import { freePort } from '${import.meta.resolve('./index.ts')}';
       console.log(String(await freePort()));
