@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net';
-import { type FrontPort, type HttpFront, isAlwaysAnswered } from '../../application/service/index.ts';
+import type { FrontPort, HttpFront } from '../../application/service/index.ts';
 import { alignedPeriodMs, type Clock, type Timer } from '../../foundation/host/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
 import type { HttpParseProblem } from '../../network/http1/index.ts';
 import type { ActiveGatewayConfig } from './active-config.ts';
+import { isGatewayOwnPath } from './config/index.ts';
 import { ClientConnection, type ClientConnectionOwner } from './forward/client.ts';
 import type { GatewayGeneratedResponse } from './forward/own-response.ts';
 import { limits } from './limits.ts';
@@ -54,7 +55,7 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
     } else if (target === '*') {
       // Only OPTIONS can address the gateway as a whole (RFC 9110, 9.3.7).
       client.respond({ status: 204, body: undefined });
-    } else if (target === '/status' || isAlwaysAnswered(target)) {
+    } else if (isGatewayOwnPath(target)) {
       client.toApp();
     } else {
       this.#router.receive(client);

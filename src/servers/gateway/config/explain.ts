@@ -1,5 +1,6 @@
 import { didYouMean } from '../../../operations/topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
+import { isGatewayOwnPath } from './own-paths.ts';
 import type { GatewayRules, ResolvedRouteConfig, StaticPageRules } from './rules.ts';
 
 /** Explains the routing of a request, by querying the real route table for each route. */
@@ -10,14 +11,11 @@ export interface RouteExplanation {
   readonly lines: readonly string[];
 }
 
-/** Paths that the gateway serves itself, whatever routes there are. */
-export const gatewayReservedPaths: readonly string[] = ['/status', '/health', '/ready'];
-
 /** `url` is a URL or a path as a user typed it. It is not normalised first. */
 export function explainRoute(rules: GatewayRules, method: string, url: string): RouteExplanation {
   const target = targetOf(url);
   const path = target.split('?', 1)[0] ?? '';
-  if (gatewayReservedPaths.includes(path) || path.startsWith('/_holdfast/')) {
+  if (isGatewayOwnPath(path)) {
     return { route: undefined, lines: [`${method} ${target} is handled by the gateway itself.`] };
   }
 

@@ -1,6 +1,7 @@
 export type { ConfigFileState } from './config-file.ts';
 export { gatewayDefaultsFromEnv } from './environment.ts';
 export { explainRoute } from './explain.ts';
+export { isGatewayOwnPath } from './own-paths.ts';
 export { parseGatewayConfig } from './parse.ts';
 export {
   type AuthRules,

@@ -15,6 +15,13 @@ it.each([
   ]);
 });
 
+it.each(['/status', '/health', '/ready'])("names a route that the gateway's own %s hides", (path) => {
+  expect(gatewayConfigWarnings({ routes: [{ path, service: 'shop' }] })).toEqual([
+    expect.stringContaining(`${path} itself, so that request never reaches shop`),
+  ]);
+  expect(gatewayConfigWarnings({ routes: [{ ...route, path }] })).toEqual([]);
+});
+
 it('names an unused policy, and accepts any name for a fixed address', () => {
   const routes = [{ ...route, service: 'Old_Shop', cors: { origins: ['*', 'http://localhost:3000'] } }];
   const services = { Old_Shop: { url: 'https://shop.example' }, shpo: { eject: false } };

@@ -1,10 +1,15 @@
 import { names } from '../../../network/registry/index.ts';
 import type { GatewayConfig, HashBy, Route } from '../../../operations/topology/index.ts';
+import { isGatewayOwnPath } from './own-paths.ts';
 
 /** Names the values of a valid config that can never match anything. The rest of the config still works. */
 export function gatewayConfigWarnings(config: GatewayConfig): readonly string[] {
   const terms = [config.defaults ?? {}, ...config.routes];
-  const warnings = [...serviceWarnings(config), ...terms.flatMap((each) => [...termWarnings(each)])];
+  const warnings = [
+    ...serviceWarnings(config),
+    ...hiddenRouteWarnings(config),
+    ...terms.flatMap((each) => [...termWarnings(each)]),
+  ];
   return [...new Set(warnings)];
 }
 
@@ -18,6 +23,16 @@ function* serviceWarnings({ routes, auth, services = {} }: GatewayConfig): Itera
   for (const name of Object.keys(services)) {
     if (!used.includes(name))
       yield `The policy of "${name}" has no effect: no route leads to that service.`;
+  }
+}
+
+function* hiddenRouteWarnings({ routes }: GatewayConfig): Iterable<string> {
+  for (const { prefix = '', path = '', service, transaction } of routes) {
+    if (!isGatewayOwnPath(prefix + path)) continue;
+
+    const goal = service ?? transaction;
+    yield `The gateway responds to ${prefix + path} itself, so that request never reaches ${goal}: ` +
+      'give the route another path, or its contract a prefix.';
   }
 }
 
