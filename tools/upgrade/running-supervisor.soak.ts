@@ -58,6 +58,7 @@ async function upgradeBeneath(commit, flags) {
 describe.each([
   ['0.7.0', '4bb03e04'],
   ['0.8.0', '30100ca4'],
+  ['0.9.0', 'a052cae3'],
 ])('the supervisor of %s', (_, commit) => {
   it('restarts every process on this release', async () => {
     const { checkout, rows, isServed } = await upgradeBeneath(commit, []);
