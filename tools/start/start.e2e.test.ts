@@ -115,7 +115,7 @@ describe('npm start', () => {
   it.each([
     ['a preload is gone', 'mine', 'src/entries/register/index.ts', undefined, 'register/index.ts is gone'],
     ['an import is missing', 'mine', 'mine.ts', "import './absent.ts';", 'absent.ts'],
-    ['a module has a syntax error', 'mine', 'mine.ts', 'export const = ;', 'mine.ts cannot be loaded'],
+    ['a module has a syntax error', 'mine', 'mine.ts', 'export const = ;', 'mine.ts:1:14 '],
     ['a transaction route is broken', 'gateway', 'route.ts', "import './absent.ts';", 'absent.ts'],
   ])('refuses a restart before it stops anything, if %s', async (_, service, name, text, problem) => {
     const pids = async () => JSON.parse(await checkout.holdfast('ps', '--json')).map(({ pid }) => pid);

@@ -100,3 +100,30 @@ it('--watch routes a new operation, and keeps the routes of a broken config', as
   expect(await get('/added')).toBe('200 7');
   expect((await folder.row('gateway')).restarts).toBe(0);
 }, 600_000);
+
+it('--watch applies an edit that was saved before it began to watch', async () => {
+  const { folder, get } = project();
+  const up = folder.start(['up', '--watch']);
+  await up.sees(/front-1 .*listening/, watchTimeoutMs);
+  folder.write('front.ts', front().replace('back.count()', '42'));
+
+  await up.sees(/front runs the new code/, watchTimeoutMs);
+  expect(await get('/count')).toBe('200 42');
+  expect(up.out).not.toContain('restarting back');
+});
+
+it('--watch says how to apply a new SQL migration, and does not apply it', async () => {
+  const { folder } = project();
+  const database = "database: { migrations: migrationsIn('sql') }";
+  const imports = `import { migrationsIn } from '${import.meta.resolve('holdfast')}';`;
+  folder.write('front.ts', imports + front().replace('uses:', `${database}, uses:`));
+  folder.write('sql/001_first.sql', 'CREATE TABLE first (n INTEGER);');
+  const up = await folder.up(['--watch']);
+  const { pid } = await folder.row('front-1');
+
+  folder.write('sql/002_second.sql', 'CREATE TABLE sec');
+
+  await up.sees(/sql.002_second\.sql has changed\. .*holdfast restart front/);
+  await up.sees(/Watching for changes/, watchTimeoutMs);
+  expect((await folder.row('front-1')).pid).toBe(pid);
+});

@@ -1,21 +1,22 @@
 import type { ChildProcess } from 'node:child_process';
+import { dirname } from 'node:path';
 import { frontPageVariables } from '../../operations/control/index.ts';
 import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operations/topology/index.ts';
 import type { ProcessFleet } from './driver/fleet.ts';
 import { launchProcess } from './driver/launch.ts';
+import { GatewayRoutes } from './gateway-routes.ts';
 import { InspectorSession } from './inspect/inspection.ts';
 import { serviceCertificateVariables } from './network.ts';
 import type { UpCommandOptions } from './options.ts';
-import { GatewayRoutesFile } from './watch/routes-file.ts';
+import { MigrationFolderWatcher } from './watch/migration-folders.ts';
 
 /** What `--inspect` and `--watch` change about a run. */
 export interface DevelopmentMode {
   /** The processes to run. */
   readonly specs: readonly ProcessSpec[];
   readonly inspection: InspectorSession | undefined;
-  /** The modules that the gateway's routes name. They are unknown if the user gives it a config file. */
-  transactionModules(): string[];
-  launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess;
+  readonly routes: GatewayRoutes | undefined;
+  launch(spec: ProcessSpec, settings: LaunchSettings, say: (text: string) => void): ChildProcess;
   watch(fleet: ProcessFleet, say: (text: string) => void, isStopping: () => boolean): Promise<void>;
 }
 
@@ -23,12 +24,11 @@ export async function prepareDevelopmentMode(
   options: UpCommandOptions,
   specs: readonly ProcessSpec[],
 ): Promise<DevelopmentMode> {
-  const { inspect, watch, environment, dataFolder, topology } = options;
+  const { inspect, watch, dataFolder, topology } = options;
   const inspection =
     inspect === undefined ? undefined : await InspectorSession.open(inspect, specs, dataFolder);
-  const knowsRoutes = GatewayRoutesFile.isNeeded(specs, environment);
-  const routes = watch && knowsRoutes ? new GatewayRoutesFile(dataFolder) : undefined;
-  routes?.write(topology.gateway);
+  const routes = GatewayRoutes.open(specs, options);
+  const migrations = watch ? new MigrationFolderWatcher(dirname(options.configFile)) : undefined;
   const identities = new Map(
     specs.map((spec) => [spec.service, serviceCertificateVariables(options, identityOf(spec))]),
   );
@@ -36,19 +36,19 @@ export async function prepareDevelopmentMode(
   return {
     specs: inspection?.specs ?? specs,
     inspection,
-    transactionModules() {
-      const gateway = routes?.gateway ?? topology.gateway;
-      return knowsRoutes ? gateway.routes.flatMap(({ transaction }) => transaction ?? []) : [];
-    },
-    launch(spec, settings) {
-      const child = launchProcess(spec, settings, [
+    routes,
+    launch(spec, settings, say) {
+      const gateway = routes?.get(spec) ?? settings.gateway;
+      const child = launchProcess(spec, { ...settings, gateway }, [
         { variables: runsSources ? { HOLDFAST_BUILD: 'off' } : {} },
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},
+        migrations?.extras ?? {},
         { variables: identities.get(spec.service) ?? {} },
         { variables: frontPageVariables(spec, { ...topology, processes: specs }, dataFolder) },
       ]);
       inspection?.launched(spec, child);
+      migrations?.launched(spec, child, say);
       return child;
     },
     async watch(fleet, say, isStopping) {

@@ -2,8 +2,9 @@ import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
+  type ControlActionRequest,
+  type ControlActionResponse,
   consoleTokenOf,
-  type ProcessAction,
   type ProcessEvent,
   type ProcessList,
   processUrlOf,
@@ -14,7 +15,7 @@ import { databaseEnginesFolder } from '../../operations/engines/index.ts';
 import type { ProcessSpec, ShowcaseContext } from '../../operations/topology/index.ts';
 import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
 import { listSystemDrills } from '../drill/plan.ts';
-import { commandError, exitCodes } from '../invocation.ts';
+import { exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { describeSlowStartup, describeStoppedProcesses, supervisorReportText } from './core/describe.ts';
 import { RepeatedFailures } from './core/repeated-failures.ts';
@@ -22,7 +23,7 @@ import { isRoutineStartupLine } from './core/start-noise.ts';
 import { isRoutineStopLine } from './core/stop-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
 import type { DevelopmentMode } from './development.ts';
-import { applyActionToProcesses } from './driver/act.ts';
+import { applyActionToProcesses, checkEngineAction } from './driver/act.ts';
 import { type SupervisorControlOperations, startControlServer } from './driver/control-server.ts';
 import { logsFolderOf, unwritableFolderError } from './driver/data-folder.ts';
 import { demoTerminalLines, loadDemoDataOfSystems } from './driver/demos.ts';
@@ -34,7 +35,6 @@ import { OrphanWatchdog } from './driver/guard.ts';
 import { FaultInjector } from './driver/injector.ts';
 import { CombinedProcessLog } from './driver/log.ts';
 import { watchParentProcesses } from './driver/parents.ts';
-import { checkRestartable } from './driver/restart-check.ts';
 import {
   maintainSupervisorPidFile,
   type SupervisorPidRecord,
@@ -43,6 +43,7 @@ import {
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
 import { loopback, type UpCommandOptions, whyFaultsAreDisabled } from './options.ts';
+import { RestartPlanner } from './restart-planner.ts';
 import { StartupOutput } from './startup-output.ts';
 
 /** One run of `holdfast up`. It wires the components together and decides when to shut down. */
@@ -55,6 +56,7 @@ export class TopologyRun {
   readonly #guard = new OrphanWatchdog();
   readonly #fleet: ProcessFleet;
   readonly #drills: DrillCoordinator;
+  readonly #restarts: RestartPlanner;
   readonly #ejector: InstanceEjector;
   readonly #startupOutput: StartupOutput;
   readonly #stopped = Promise.withResolvers<ShutdownResponse>();
@@ -100,10 +102,11 @@ export class TopologyRun {
       workingFolder: dirname(options.configFile),
       environment,
     };
+    const say = (text: string): void => this.#log.own(text);
     this.#fleet = new ProcessFleet(specs, {
       guard: this.#guard,
       launch: (spec) =>
-        development.launch(spec, { ...this.#settings, host: listenHostOf(spec, topology.network) }),
+        development.launch(spec, { ...this.#settings, host: listenHostOf(spec, topology.network) }, say),
       onOutput: ({ instance }, lines) => this.#log.lines(instance, lines, this.#toShow(instance, lines)),
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
@@ -119,12 +122,8 @@ export class TopologyRun {
     });
     this.#ejector = new InstanceEjector(clusterKey);
     const injector = new FaultInjector(clusterKey);
-    this.#drills = new DrillCoordinator({
-      fleet: this.#fleet,
-      injector,
-      refusal,
-      say: (text) => this.#log.own(text),
-    });
+    this.#drills = new DrillCoordinator({ fleet: this.#fleet, injector, refusal, say });
+    this.#restarts = new RestartPlanner(options, this.#settings, development.routes);
   }
 
   /** Resolves to the exit code when everything has stopped. */
@@ -217,18 +216,7 @@ export class TopologyRun {
   async #control(): Promise<() => void> {
     const controlled: SupervisorControlOperations = {
       list: () => this.#list(),
-      act: async ({ action, names }, who) => {
-        if (this.#draining) throw new HoldfastError('failed_precondition', 'Everything is stopping.');
-        const chosen = this.#fleet.named(names);
-        const specs = chosen.map(({ spec }) => spec);
-        for (const spec of specs) checkEngineAction(spec, action);
-        if (action === 'restart')
-          await checkRestartable(specs, this.#settings, this.#development.transactionModules());
-        if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
-        if (action === 'eject' || action === 'restore')
-          return { results: await this.#ejector.act(chosen, action, this.#fleet) };
-        return { results: await applyActionToProcesses(chosen, action, this.#fleet.registry) };
-      },
+      act: (request, who) => this.#act(request, who),
       down: () => {
         this.#stop('Stopping (holdfast down).');
         return this.#stopped.promise;
@@ -252,6 +240,24 @@ export class TopologyRun {
       this.#fail(`The control server cannot be opened (${describeError(error)}): stopping.`);
       return () => {};
     }
+  }
+
+  async #act(
+    { action, names }: ControlActionRequest,
+    who: 'operator' | 'drill',
+  ): Promise<ControlActionResponse> {
+    if (this.#draining) throw new HoldfastError('failed_precondition', 'Everything is stopping.');
+    const chosen = this.#fleet.named(names);
+    const specs = chosen.map(({ spec }) => spec);
+    for (const spec of specs) checkEngineAction(spec, action);
+
+    const plan = action === 'restart' ? await this.#restarts.plan(specs, who) : undefined;
+    if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
+    if (action === 'eject' || action === 'restore')
+      return { results: await this.#ejector.act(chosen, action, this.#fleet) };
+
+    const results = await applyActionToProcesses(chosen, action, this.#fleet.registry, plan?.onRestart);
+    return { results: [...results, ...(plan?.failures ?? [])], warnings: plan?.warnings ?? [] };
   }
 
   /**
@@ -368,16 +374,4 @@ export class TopologyRun {
       this.#stopped.resolve({ stopped, tookMs: performance.now() - startedMs });
     });
   }
-}
-
-/**
- * Throws `failed_precondition` for an action that would not have its usual effect on a database engine's
- * process.
- */
-function checkEngineAction({ role, service, instance }: ProcessSpec, action: ProcessAction): void {
-  if (role !== 'engine') return;
-  // PostgreSQL cannot be paused: SIGSTOP would freeze only Patroni, because each PostgreSQL process leads its
-  // own group.
-  if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres'))
-    throw commandError(`${action} does not work on ${instance}: use stop or kill.`);
 }

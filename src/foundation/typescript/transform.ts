@@ -42,7 +42,7 @@ export function transformTypeScript(file: string, source: string, options: objec
   try {
     return swc.transformSync(source, options).code;
   } catch (report) {
-    throw syntaxError(file, stripVTControlCharacters(String(report)));
+    throw syntaxError(file, source, stripVTControlCharacters(String(report)));
   }
 }
 
@@ -50,12 +50,20 @@ export function transformTypeScript(file: string, source: string, options: objec
  * Turns SWC's report into an error whose stack begins as Node's do: the position, the source line and a
  * caret.
  */
-function syntaxError(file: string, report: string): SyntaxError {
+function syntaxError(file: string, source: string, report: string): SyntaxError {
   const message = /^\s*[x×] (.*)/m.exec(report)?.[1] ?? report.trim();
   const [, line, text, indent] = /^ *(\d+) [|│] (.*)\n *[:·] ([^^\n]*)\^/m.exec(report) ?? [];
-  const place = line === undefined ? file : `${file}:${line}\n${text}\n${indent}^`;
+  const reported = line === undefined ? file : `${file}:${line}\n${text}\n${indent}^`;
+  // SWC marks no place if the file ends too early, as when a closing brace is missing.
+  const place = line === undefined && message.includes('<eof>') ? placeOfEnd(file, source) : reported;
 
   const error = new SyntaxError(message);
   error.stack = `${place}\n\nSyntaxError: ${message}`;
   return error;
+}
+
+function placeOfEnd(file: string, source: string): string {
+  const lines = source.trimEnd().split('\n');
+  const text = lines.at(-1) ?? '';
+  return `${file}:${lines.length}\n${text}\n${' '.repeat(text.length)}^`;
 }

@@ -102,6 +102,8 @@ export interface ControlActionResult {
 
 export interface ControlActionResponse {
   readonly results: readonly ControlActionResult[];
+  /** What the operator should know, although the action has not failed. */
+  readonly warnings?: readonly string[];
 }
 
 export interface ShutdownResponse {

@@ -43,6 +43,7 @@ export type {
   TokenSource,
 } from './gateway.ts';
 export { gatewayJsonSchema, gatewayProblems } from './gateway-schema.ts';
+export { describeImportFailure } from './import-failure.ts';
 export { reservedServices, reservedSystems } from './limits.ts';
 export { type LoadedTopology, loadTopology } from './load.ts';
 export type { NetworkConfig } from './network.ts';

@@ -1,6 +1,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { unreachable } from '../../../foundation/std/index.ts';
 import type { ControlActionResult, ProcessAction } from '../../../operations/control/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
+import { commandError } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
 import { describeRegistryOutage } from '../core/action-warnings.ts';
 import { describeProcessExit, processActionRefusal, processProblemText } from '../core/describe.ts';
@@ -10,12 +12,13 @@ import type { SupervisedProcess } from './member.ts';
 /**
  * Acts on all processes concurrently, except for restarts, which are rolling so that a service with several
  * instances stays available. Each instance stops only when the previous instance is ready and its callers
- * have discovered it.
+ * have discovered it. `onRestart` is called for each process just before it is restarted.
  */
 export async function applyActionToProcesses(
   members: readonly SupervisedProcess[],
   action: Exclude<ProcessAction, EjectionAction>,
   registry: SupervisedProcess | undefined,
+  onRestart: (spec: ProcessSpec) => void = () => {},
 ): Promise<readonly ControlActionResult[]> {
   if (action !== 'restart') return Promise.all(members.map((member) => act(member, action, registry)));
   const results: ControlActionResult[] = [];
@@ -24,6 +27,7 @@ export async function applyActionToProcesses(
     const failed = results.find(({ ok }) => !ok);
     if (failed === undefined) {
       if (members[index - 1]?.spec.service === service) await setTimeout(limits.watchPropagationMs);
+      if (processActionRefusal(instance, action, member.view) === undefined) onRestart(member.spec);
       results.push(await act(member, action, registry));
     } else {
       results.push({
@@ -34,6 +38,18 @@ export async function applyActionToProcesses(
     }
   }
   return results;
+}
+
+/**
+ * Throws `failed_precondition` for an action that would not have its usual effect on a database engine's
+ * process.
+ */
+export function checkEngineAction({ role, service, instance }: ProcessSpec, action: ProcessAction): void {
+  if (role !== 'engine') return;
+  // PostgreSQL cannot be paused: SIGSTOP would freeze only Patroni, because each PostgreSQL process leads its
+  // own group.
+  if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres'))
+    throw commandError(`${action} does not work on ${instance}: use stop or kill.`);
 }
 
 /** Applies one action to one process, and resolves to a message once it has taken effect. */

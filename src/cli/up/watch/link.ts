@@ -1,24 +1,51 @@
 // Loads and links the ES modules named on the command line without running any of them. Sends its parent the
 // files that they consist of, and fails as Node would on a syntax error or a missing import.
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { enableTypeScript, stripTypes } from '../../../foundation/typescript/index.ts';
 import { linkWithoutRunning } from '../linking/link-only.ts';
 import { isModuleFile, lazilyLoadedFiles } from './lazy-imports.ts';
 
-const files = new Set<string>();
+// With this flag, the parent gets one list of files for each module, and otherwise one list for all.
+const wantsEach = process.argv[2] === '--each';
+const named = process.argv.slice(wantsEach ? 3 : 2);
+
 /** The entry points, then the modules that are loaded later, which linking does not follow. */
-const entries = new Set(process.argv.slice(2).map((file) => pathToFileURL(file).href));
+const entries = new Set(named);
+/** The files that each file loads. Packages are left out. */
+const imports = new Map<string, Set<string>>();
+
+const isEditable = (url: string): boolean => url.startsWith('file:') && !url.includes('/node_modules/');
+
+function addImport(importer: string, file: string): void {
+  imports.set(importer, (imports.get(importer) ?? new Set<string>()).add(file));
+}
+
+function filesOf(modules: readonly string[]): string[] {
+  const files = new Set(modules.map((file) => (existsSync(file) ? realpathSync(file) : file)));
+  for (const file of files) {
+    for (const imported of imports.get(file) ?? []) files.add(imported);
+  }
+  return [...files];
+}
 
 enableTypeScript();
 registerHooks({
+  resolve(specifier, context, next) {
+    const resolved = next(specifier, context);
+    const { parentURL = '' } = context;
+    if (isEditable(parentURL) && isEditable(resolved.url)) {
+      addImport(fileURLToPath(parentURL), fileURLToPath(resolved.url));
+    }
+    return resolved;
+  },
   load(url, context, next) {
-    if (!url.startsWith('file:') || url.includes('/node_modules/')) return next(url, context);
-    const file = fileURLToPath(url);
-    files.add(file);
     const loaded = next(url, context);
+    if (!isEditable(url)) return loaded;
+
+    const file = fileURLToPath(url);
     const text = loaded.source
       ? Buffer.from(loaded.source as string).toString()
       : readFileSync(file, 'utf8');
@@ -26,8 +53,8 @@ registerHooks({
 
     const code = loaded.format?.endsWith('-typescript') ? stripTypes(text) : text;
     for (const lazy of lazilyLoadedFiles(code, file)) {
-      if (isModuleFile(lazy)) entries.add(pathToFileURL(lazy).href);
-      else files.add(lazy);
+      addImport(file, lazy);
+      if (isModuleFile(lazy)) entries.add(lazy);
     }
     return loaded;
   },
@@ -35,9 +62,11 @@ registerHooks({
 
 let failure: unknown;
 for (const entry of entries) {
-  const error = await linkWithoutRunning(entry);
+  const error = await linkWithoutRunning(pathToFileURL(entry).href);
   failure ??= error;
 }
-await new Promise((resolve) => process.send?.([...files], resolve));
+
+const lists = wantsEach ? named.map((file) => filesOf([file])) : filesOf(named);
+await new Promise((resolve) => process.send?.(lists, resolve));
 process.disconnect?.();
 if (failure !== undefined) throw failure;

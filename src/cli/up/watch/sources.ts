@@ -33,21 +33,22 @@ export interface ConfigContents {
   readonly processesText: string;
 }
 
-/**
- * Finds and checks a process's source files. `named` are the modules that the config tells it to load. For a
- * `command` service, only the files in `changed` are checked.
- */
-export async function checkServiceSources(
+/** Returns the modules from which a process starts. `named` are those that the config tells it to load. */
+export function entryModulesOf(
   { main, program }: ProcessSpec,
   named: readonly string[],
   folder: string,
+): string[] {
+  if (program?.command !== undefined) return [];
+  return [fileURLToPath(main), program?.module ?? [], named].flat().map((entry) => resolve(folder, entry));
+}
+
+/** Finds the source files of a `command` service, and checks those in `changed`. */
+export async function checkCommandSources(
+  program: { readonly command: string; readonly watch?: readonly string[] | undefined },
+  folder: string,
   changed: ReadonlySet<string>,
 ): Promise<ServiceSourceFiles> {
-  if (program?.command === undefined) {
-    const entries = [fileURLToPath(main), program?.module ?? [], named].flat();
-    return importedFiles(entries.map((entry) => resolve(folder, entry)));
-  }
-
   const files = commandFiles(program.command, program.watch, folder);
   for (const file of files.filter((each) => changed.has(each))) {
     const check = syntaxChecks[extname(file)];
@@ -57,13 +58,33 @@ export async function checkServiceSources(
   return { files, error: undefined };
 }
 
-/** Finds and checks these modules and the files that they import. Packages are left out. */
-export async function importedFiles(entries: readonly string[]): Promise<ServiceSourceFiles> {
-  const editable = entries.filter((file) => !file.split(sep).includes('node_modules'));
+/** Finds and checks modules and the files that they import. Packages are left out. */
+export type ModuleChecker = (entries: readonly string[]) => Promise<ServiceSourceFiles>;
+
+const isEditable = (file: string): boolean => !file.split(sep).includes('node_modules');
+
+export const importedFiles: ModuleChecker = async (entries) => {
+  const editable = entries.filter(isEditable);
   if (editable.length === 0) return { files: [], error: undefined };
 
   const { message = [], error } = await run([process.execPath, link, ...editable]);
   return { files: message as readonly string[], error };
+};
+
+/**
+ * Checks all these modules in one process, which links their common imports only once. Resolves to a checker
+ * that reads the result. If a module is faulty, that checker tries each request by itself, to tell which.
+ */
+export async function checkTogether(modules: readonly string[]): Promise<ModuleChecker> {
+  const editable = [...new Set(modules.filter(isEditable))];
+  const { message, error } = await run([process.execPath, link, '--each', ...editable]);
+  if (error !== undefined || message === undefined) return importedFiles;
+
+  const lists = message as readonly (readonly string[])[];
+  return async (entries) => {
+    const files = entries.flatMap((entry) => lists[editable.indexOf(entry)] ?? []);
+    return { files, error: undefined };
+  };
 }
 
 /** Loads the config again. Resolves to its contents, or to a description of what is wrong. */

@@ -1,4 +1,4 @@
-import { type FSWatcher, watch } from 'node:fs';
+import { type FSWatcher, statSync, watch } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeError, must } from '../../../foundation/std/index.ts';
@@ -8,11 +8,14 @@ import { displayPath } from '../../workspace.ts';
 import { applyActionToProcesses } from '../driver/act.ts';
 import type { ProcessFleet } from '../driver/fleet.ts';
 import type { SupervisedProcess } from '../driver/member.ts';
+import { type GatewayRoutes, transactionModulesOf } from '../gateway-routes.ts';
 import type { UpCommandOptions } from '../options.ts';
-import type { GatewayRoutesFile } from './routes-file.ts';
 import {
-  checkServiceSources,
+  checkCommandSources,
+  checkTogether,
+  entryModulesOf,
   importedFiles,
+  type ModuleChecker,
   refreshTableTypes,
   reloadConfig,
   type ServiceSourceFiles,
@@ -20,7 +23,7 @@ import {
 
 export interface SourceWatcherOptions
   extends Pick<UpCommandOptions, 'configFile' | 'systems' | 'topology'> {
-  readonly routes: GatewayRoutesFile | undefined;
+  readonly routes: GatewayRoutes | undefined;
   readonly say: (text: string) => void;
   readonly isStopping: () => boolean;
 }
@@ -40,7 +43,7 @@ export class SourceWatcher {
   #config: ServiceSourceFiles = { files: [], error: undefined };
   #gateway: GatewayConfig;
   /** The config's processes when it was last loaded. */
-  #processesText: string | undefined;
+  #processesText: string;
   #ownFiles: readonly string[] = [];
   readonly #folder: string;
   readonly #services: ReadonlyMap<string, readonly SupervisedProcess[]>;
@@ -57,24 +60,40 @@ export class SourceWatcher {
     this.#fleet = fleet;
     this.#folder = dirname(options.configFile);
     this.#gateway = options.topology.gateway;
+    this.#processesText = JSON.stringify(options.topology.processes);
     this.#services = Map.groupBy(fleet.members, ({ spec }) => spec.service);
   }
 
   start(): void {
-    this.#watch([this.#options.configFile]);
-    this.#enqueue(async () => {
-      for (const service of this.#services.keys()) {
-        const { files } = await this.#inspect(service, new Set());
-        const isCommand = this.#specOf(service).program?.command !== undefined;
-        if (isCommand && files.length === 0)
-          this.#say(`${service} is not watched: list its files in \`watch\`.`);
-      }
+    this.#enqueue(() => this.#scan());
+  }
 
-      this.#ownFiles = (await importedFiles([upCommandFile])).files;
-      this.#watch(this.#ownFiles);
-      await this.#reloadConfig();
-      this.#say('Watching for changes.');
-    });
+  /** Finds the files of every process, and of `up` and its config, and begins to watch them. */
+  async #scan(): Promise<void> {
+    const { configFile } = this.#options;
+    const services = [...this.#services.keys()];
+    const serviceModules = services.flatMap((service) => this.#entryModulesOf(service));
+    const check = await checkTogether([...serviceModules, upCommandFile, configFile]);
+
+    for (const service of services) {
+      const { files } = await this.#inspect(service, new Set(), check);
+      const isCommand = this.#specOf(service).program?.command !== undefined;
+      if (isCommand && files.length === 0)
+        this.#say(`${service} is not watched: list its files in \`watch\`.`);
+    }
+    this.#ownFiles = (await check([upCommandFile])).files;
+    this.#config = await check([configFile]);
+
+    const otherFiles = [configFile, join(this.#folder, '.env'), ...this.#ownFiles, ...this.#config.files];
+    this.#watch(otherFiles);
+    this.#say('Watching for changes.');
+
+    // No watch has seen what was saved between the start of `up` and now.
+    const serviceFiles = [...this.#sources.values()].flatMap(({ files }) => files);
+    for (const file of new Set([...serviceFiles, ...otherFiles])) {
+      const changedMs = statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0;
+      if (changedMs > performance.timeOrigin) this.#noteChange(dirname(file), basename(file));
+    }
   }
 
   #say(text: string): void {
@@ -91,17 +110,29 @@ export class SourceWatcher {
 
   /** The modules that a server loads because the config names them. */
   #modulesNamedFor({ role }: ProcessSpec): string[] {
-    if (role === 'gateway') return this.#gateway.routes.flatMap(({ transaction }) => transaction ?? []);
+    if (role === 'gateway') return transactionModulesOf(this.#gateway);
     if (role !== 'console') return [];
     return this.#options.topology.systems.flatMap(({ showcase }) =>
       showcase ? fileURLToPath(showcase) : [],
     );
   }
 
-  async #inspect(service: string, changed: ReadonlySet<string>): Promise<ServiceSourceFiles> {
+  #entryModulesOf(service: string): string[] {
     const spec = this.#specOf(service);
-    const named = this.#modulesNamedFor(spec);
-    const { files, error } = await checkServiceSources(spec, named, this.#folder, changed);
+    return entryModulesOf(spec, this.#modulesNamedFor(spec), this.#folder);
+  }
+
+  async #inspect(
+    service: string,
+    changed: ReadonlySet<string>,
+    check: ModuleChecker = importedFiles,
+  ): Promise<ServiceSourceFiles> {
+    const { program } = this.#specOf(service);
+    const { files, error } =
+      program?.command === undefined
+        ? await check(this.#entryModulesOf(service))
+        : await checkCommandSources(program, this.#folder, changed);
+
     // The earlier files stay watched, because a failed check may not have reached all of them.
     const earlier = error === undefined ? [] : (this.#sources.get(service)?.files ?? []);
     const sources = { files: [...new Set([...files, ...earlier])], error };
@@ -192,7 +223,7 @@ export class SourceWatcher {
 
     if (routes === undefined) return;
     if (problem !== undefined) return this.#say(`The gateway keeps its routes:\n${problem}`);
-    if (!routes.write(this.#gateway)) return;
+    if (!routes.writeFile(this.#gateway)) return;
 
     // A new route may name a module of its own.
     await this.#inspect('gateway', changed);

@@ -26,6 +26,7 @@ import { hasStatements } from './sections.ts';
  */
 export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migrations<Tables> {
   const path = typeof folder === 'string' ? resolve(folder) : fileURLToPath(folder);
+  reportToWatcher(path);
   const layout = migrationFolderLayoutOf(path);
 
   const warnings = [...layout.warnings];
@@ -52,6 +53,12 @@ export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migratio
     const origin = { ...identity, ...fileHashesOf(bytes), folder: shared };
     return { ...parseMigrationScript({ script, text }, file), origin };
   });
+}
+
+/** `holdfast up --watch` follows imports, and has no other way to learn of the folder. */
+function reportToWatcher(migrationFolder: string): void {
+  if (process.env.HOLDFAST_REPORT_MIGRATIONS !== 'on') return;
+  process.send?.({ migrationFolder }, undefined, {}, () => {});
 }
 
 /** Flyway and tern fill in placeholders from their own settings, also inside strings. */

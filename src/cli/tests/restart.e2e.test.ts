@@ -1,0 +1,155 @@
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { TestProcess } from '../../foundation/host/testing/index.ts';
+import { ownBinFile } from '../own-command.ts';
+import { TestFolder } from '../testing/harness.ts';
+import { requireRunningSupervisor } from '../up/not-running.ts';
+
+const api = import.meta.resolve('holdfast/api');
+
+const notes = (...operations) => `
+  import { defineApi, implement } from '${api}';
+  import './part.ts';
+  export const Notes = defineApi('notes', {
+    ${operations.map((name) => `${name}: { http: 'GET /${name}' }`)}
+  });
+  export default implement(Notes, { handlers: { ${operations.map((name) => `${name}() {}`)} } });`;
+
+const config = (gateway, more = '') => `
+  import { Notes } from './notes.ts';
+  export default {
+    services: { notes: { module: './notes.ts', api: Notes }, ${more} },
+    registry: { port: 0 }, gateway: ${gateway}, collector: false, console: false,
+  };`;
+
+describe('a running project', () => {
+  const withGateway = config('{ port: 0 }');
+  let folder: TestFolder;
+  let port: number;
+  const statusOf = async (path) => (await fetch(`http://127.0.0.1:${port}${path}`)).status;
+
+  beforeAll(async () => {
+    folder = new TestFolder(withGateway);
+    folder.write('package.json', { type: 'module' });
+    folder.write('part.ts', 'export const part = 1;');
+    folder.write('notes.ts', notes('first'));
+    await folder.up();
+    ({ port } = await folder.row('gateway'));
+  });
+  afterAll(() => folder.close());
+
+  it("takes the current routes at an operator's restart of the gateway, and at no other start", async () => {
+    folder.write('notes.ts', notes('first', 'second'));
+    await folder.output('restart', 'notes');
+
+    await folder.output('kill', 'gateway');
+    await expect.poll(() => statusOf('/first').catch(() => 0)).toBe(204);
+    expect(await statusOf('/second')).toBe(404);
+
+    const { client } = await requireRunningSupervisor(folder.data);
+    await client.drills.hold({ drill: 'rolling-restart', system: 'app' });
+    await client.drills.act({ action: 'restart', names: ['gateway'] });
+    await client.drills.stop();
+    expect(await statusOf('/second')).toBe(404);
+
+    expect(await folder.run('restart', 'gateway')).toMatchObject({
+      code: 0,
+      err: expect.not.stringContaining('config'),
+    });
+    expect(await statusOf('/second')).toBe(204);
+  });
+
+  it('restarts the gateway with its routes, and warns, if the config does not load', async () => {
+    folder.write('holdfast.config.ts', 'export default {');
+    onTestFinished(() => void folder.write('holdfast.config.ts', withGateway));
+
+    const { code, out, err } = await folder.run('restart', 'gateway');
+
+    expect([code, out]).toEqual([0, expect.stringContaining('gateway runs again')]);
+    expect(err).toMatch(/The gateway keeps its routes, because .*\n.*holdfast\.config\.ts:1/);
+    expect(await statusOf('/first')).toBe(204);
+  });
+
+  it('says that a new service needs a new up', async () => {
+    folder.write('holdfast.config.ts', config('{ port: 0 }', "more: { module: './notes.ts' }"));
+    onTestFinished(() => void folder.write('holdfast.config.ts', withGateway));
+
+    const { err } = await folder.run('restart', 'gateway');
+    expect(err).toContain('The processes of the config have changed: restart holdfast up');
+  });
+
+  it.each([
+    ['a syntax error', '\nexport const = ;', 'part.ts:2:'],
+    ['a missing brace', 'export function f() {\n  return 1;\n', 'part.ts:2:'],
+    ['a name that is declared twice', 'let a: number;\nlet a;', 'part.ts:2:5 '],
+    ['a missing file', "\nimport './absent.ts';", "part.ts:2:8 import './absent.ts'"],
+    ['a missing export', "\nimport { absent } from 'node:fs'; absent();", 'part.ts:2:10 '],
+    ['a syntax error in JavaScript', "import './plain.js';", 'plain.js:3:14 '],
+  ])('names the file and line of %s in the new code', async (_, text, place) => {
+    folder.write('plain.js', '\n\nexport const = ;');
+    folder.write('part.ts', text);
+
+    const { code, err } = await folder.run('restart', 'notes');
+    expect([code, err]).toEqual([1, expect.stringContaining(`could not start again. ${place}`)]);
+  });
+});
+
+describe('a link that has moved', () => {
+  function releases() {
+    const folder = new TestFolder();
+    onTestFinished(() => folder.close());
+    for (const release of ['one', 'two']) {
+      folder.write(`${release}/package.json`, { name: 'notes', type: 'module' });
+      folder.write(`${release}/holdfast.config.ts`, config(false));
+      folder.write(`${release}/part.ts`, '');
+      folder.write(`${release}/notes.ts`, notes('first'));
+    }
+
+    const pathOf = (name) => join(folder.path, name);
+    const link = (name, target) => {
+      rmSync(pathOf(name), { force: true });
+      symlinkSync(pathOf(target), pathOf(name));
+    };
+    const run = (cwd, env, ...args) =>
+      new TestProcess([ownBinFile, '--data', folder.data, ...args], { cwd: pathOf(cwd), env });
+    const up = async (cwd, env) => {
+      const command = run(cwd, env, 'up');
+      onTestFinished(() => command.kill());
+      await command.line(/Ctrl-C stops/, 0, 120_000);
+    };
+    const restart = (cwd) => run(cwd, {}, 'restart', 'notes').result();
+    return { folder, pathOf, link, up, restart };
+  }
+
+  const failsWith = (text) => ({
+    code: 1,
+    out: expect.stringContaining('notes-1 runs again'),
+    err: expect.stringMatching(new RegExp(`${text}.*restart holdfast up`)),
+  });
+
+  it('is reported for the working folder and for the installed package', async () => {
+    const { pathOf, link, up, restart } = releases();
+    link('current', 'one');
+    mkdirSync(pathOf('one/node_modules'));
+    link('one/node_modules/holdfast', 'one');
+    await up('current', { PWD: pathOf('current') });
+    expect((await restart('current')).code).toBe(0);
+
+    link('current', 'two');
+    expect(await restart('one')).toMatchObject(failsWith('current now leads to .*two'));
+
+    link('current', 'one');
+    link('one/node_modules/holdfast', 'two');
+    expect(await restart('one')).toMatchObject(failsWith('holdfast now leads to .*two'));
+  });
+
+  it('is found by the command if up has never seen it, but not assumed for another project', async () => {
+    const { folder, up, restart } = releases();
+    await up('one', {});
+    expect(await restart('two')).toMatchObject(failsWith('was started in .*one, not in .*two'));
+
+    folder.write('two/package.json', { name: 'another', type: 'module' });
+    expect((await restart('two')).code).toBe(0);
+  });
+});

@@ -1,0 +1,71 @@
+import type { ControlActionResult } from '../../operations/control/index.ts';
+import type { GatewayConfig, LaunchSettings, ProcessSpec } from '../../operations/topology/index.ts';
+import { type ResolvedPath, resolveStartPaths, whyReleaseHasMoved } from './driver/moved-release.ts';
+import { checkRestartable } from './driver/restart-check.ts';
+import { type GatewayRoutes, transactionModulesOf } from './gateway-routes.ts';
+import type { UpCommandOptions } from './options.ts';
+
+export interface RestartPlan {
+  /** Is called for each process just before it is restarted. */
+  readonly onRestart: (spec: ProcessSpec) => void;
+  readonly warnings: readonly string[];
+  /** Why the restarted processes will not run the installed release. */
+  readonly failures: readonly ControlActionResult[];
+}
+
+interface CurrentRoutes {
+  /** Undefined if the gateway keeps the routes that it has. */
+  readonly gateway?: GatewayConfig;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * An operator's restart runs what is installed, or says that it cannot. A drill's restart changes no routes.
+ */
+export class RestartPlanner {
+  readonly #options: UpCommandOptions;
+  readonly #settings: LaunchSettings;
+  readonly #routes: GatewayRoutes | undefined;
+  readonly #startPaths: readonly ResolvedPath[];
+
+  constructor(options: UpCommandOptions, settings: LaunchSettings, routes: GatewayRoutes | undefined) {
+    this.#options = options;
+    this.#settings = settings;
+    this.#routes = routes;
+    this.#startPaths = resolveStartPaths(options.configFile);
+  }
+
+  /** Throws `failed_precondition` if one of the processes could not start again. */
+  async plan(specs: readonly ProcessSpec[], who: 'operator' | 'drill'): Promise<RestartPlan> {
+    const routes = this.#routes;
+    const formerGateway = specs.map((spec) => routes?.get(spec)).find((each) => each !== undefined);
+    const takesRoutes = who === 'operator' && formerGateway !== undefined;
+    const { gateway, warnings }: CurrentRoutes = takesRoutes ? await this.#loadRoutes() : { warnings: [] };
+
+    await checkRestartable(specs, this.#settings, transactionModulesOf(gateway ?? formerGateway));
+
+    const moved = who === 'operator' ? whyReleaseHasMoved(this.#startPaths) : undefined;
+    return {
+      onRestart(spec) {
+        if (gateway !== undefined && routes?.get(spec) !== undefined) routes.set(spec, gateway);
+      },
+      warnings,
+      failures: moved === undefined ? [] : [{ instance: 'holdfast up', ok: false, text: moved }],
+    };
+  }
+
+  /** A config that does not load refuses nothing, so that a hung gateway can always be restarted. */
+  async #loadRoutes(): Promise<CurrentRoutes> {
+    const { configFile, systems = [], topology } = this.#options;
+    const { reloadConfig } = await import('./watch/sources.ts');
+
+    const contents = await reloadConfig(configFile, systems);
+    if (typeof contents === 'string') {
+      return { warnings: [`The gateway keeps its routes, because the config does not load:\n${contents}`] };
+    }
+
+    const hasSameProcesses = contents.processesText === JSON.stringify(topology.processes);
+    const warning = 'The processes of the config have changed: restart holdfast up to apply that.';
+    return { gateway: contents.gateway, warnings: hasSameProcesses ? [] : [warning] };
+  }
+}
