@@ -222,10 +222,11 @@ class LogSubject implements Subject {
     if (this.#operator.mayChangeMembers) addMissingMember(leader, this.#replicas);
     if (!this.#operator.isDone) return 'the operator has not finished';
 
-    const { last, members } = leader.status();
+    const { term, last, members } = leader.status();
     if (members.filter(({ isVoter }) => isVoter).length < this.#plan.size) return 'a member is not a voter';
     for (const { log, name } of this.#replicas) {
       if (log === undefined) return `${name} is not there`;
+      if (log.status().term > term) return `${name} has a later term than the leader`;
       if (log.status().applied < last) return `${name} has applied ${log.status().applied} of ${last}`;
     }
     return leader.status().id === this.#plan.size
