@@ -1,5 +1,5 @@
-import { commandOf } from './core/applied-state.ts';
-import type { LogEntry } from './core/entry.ts';
+import { commandOf } from './core/raft/applied-state.ts';
+import type { LogEntry } from './core/raft/entry.ts';
 import type { Replica } from './core/replica.ts';
 import type { StateMachine } from './machine.ts';
 

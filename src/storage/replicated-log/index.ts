@@ -1,5 +1,5 @@
-export type { WatchApplied } from './core/applied-state.ts';
-export type { Member, Seat } from './core/entry.ts';
+export type { Report as LogReport } from './core/events.ts';
+export type { WatchApplied } from './core/raft/applied-state.ts';
 export type {
   Change,
   ChangeResult,
@@ -8,8 +8,8 @@ export type {
   ReadResult,
   /** @deprecated Use `ReadResult`. */
   ReadResult as ReadAnswer,
-  Report as LogReport,
-} from './core/events.ts';
+} from './core/raft/effects.ts';
+export type { Member, Seat } from './core/raft/entry.ts';
 export type { Replica } from './core/replica.ts';
 export type { NotedLogState } from './describe-state.ts';
 export { type OpenedLog, openReplicatedLog, type ReplicatedLogOptions } from './driver/open.ts';

@@ -1,20 +1,21 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
-import type { AnnouncedIdentity } from './core/identity.ts';
+import type { AnnouncedIdentity } from './core/additions/identity.ts';
+import type { LogEntry, LogPosition, Seat } from './core/raft/entry.ts';
 import { readMembership, readRaftEntries, writeMembership } from './wire.ts';
 
 /**
- * Messages between replicas, named as in the Raft paper where it has a name. Each carries the sender's term,
- * except the recovery messages, which belong to no term.
+ * Messages between replicas. An RPC of the Raft paper is two messages here, a request and a response. Their
+ * header has the sender's id, which is the paper's `candidateId` and `leaderId`.
  */
 export type RaftMessage =
   /**
-   * `isPreVote` marks a pre-vote (thesis, 9.6), and `isHandover` an election that the leader requested
-   * (3.10).
+   * RequestVote. `isPreVote` marks a pre-vote (thesis, 9.6), and `isHandover` an election that the leader
+   * requested (thesis, 3.10).
    */
   | {
       readonly kind: 'request-vote';
       readonly term: number;
+      /** `lastLogIndex` and `lastLogTerm`. */
       readonly last: LogPosition;
       readonly isPreVote: boolean;
       readonly isHandover: boolean;
@@ -25,11 +26,13 @@ export type RaftMessage =
       readonly isPreVote: boolean;
       readonly isGranted: boolean;
     }
+  /** AppendEntries. Its response is `appended` or `rejected`. */
   | {
       readonly kind: 'append';
       readonly term: number;
-      /** The position of the entry that precedes `entries`. */
+      /** `prevLogIndex` and `prevLogTerm`: the position of the entry that precedes `entries`. */
       readonly previous: LogPosition;
+      /** `leaderCommit`. */
       readonly commit: number;
       readonly entries: readonly LogEntry[];
     }
@@ -44,11 +47,13 @@ export type RaftMessage =
       /** A counter that the response echoes, which confirms reads (thesis, 6.4). */
       readonly round: number;
     }
+  /** The response to a heartbeat, and to any request of a leader whose term is over. */
   | { readonly kind: 'heard'; readonly term: number; readonly round: number }
+  /** Tells the target of a leadership transfer to begin an election (thesis, 3.10). */
   | { readonly kind: 'timeout-now'; readonly term: number }
   /**
    * Asks the receiver how many votes and entries the sender had made durable, as far as the receiver
-   * remembers; see `recovery.ts`.
+   * remembers; see `core/additions/recovery.ts`.
    */
   | { readonly kind: 'recall' }
   | {
@@ -61,6 +66,16 @@ export type RaftMessage =
       readonly mark: number;
       readonly seats: readonly Seat[];
     };
+
+type MessageOf<Kind extends RaftMessage['kind']> = Extract<RaftMessage, { kind: Kind }>;
+
+export type RequestVote = MessageOf<'request-vote'>;
+export type RequestVoteResponse = MessageOf<'vote'>;
+export type AppendEntries = MessageOf<'append'>;
+export type Heartbeat = MessageOf<'heartbeat'>;
+export type FollowerResponse = MessageOf<'appended' | 'rejected' | 'heard'>;
+/** A request or response of Raft itself, and not of a recovery. */
+export type RpcMessage = Exclude<RaftMessage, MessageOf<'recall' | 'recalled'>>;
 
 export const raftMessageKinds = {
   'request-vote': 1,

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { TermAndVote } from './core/ballot.ts';
-import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
-import type { RecoveryTarget } from './core/witnesses.ts';
+import type { RecoveryTarget } from './core/events.ts';
+import type { LogEntry, LogPosition, Seat } from './core/raft/entry.ts';
+import type { TermAndVote } from './core/raft/persistent-state.ts';
 import { readLogId, readMembership, readRaftEntries, wireVersion, writeMembership } from './wire.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { LogEntry } from './core/entry.ts';
+import type { LogEntry } from './core/raft/entry.ts';
+import { DeduplicationTable } from './core/raft/requests.ts';
 import type { Replica } from './core/replica.ts';
-import { DeduplicationTable } from './core/requests.ts';
 import { type LogBuffers, limits } from './limits.ts';
 import {
   decodeRaftSnapshotChunk,

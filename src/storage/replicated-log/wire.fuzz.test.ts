@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
-import { DeduplicationTable } from './core/requests.ts';
+import { DeduplicationTable } from './core/raft/requests.ts';
 import { decodeRaftMessage, encodeRaftMessage, raftMessageKinds } from './messages.ts';
 import {
   decodeRaftJournalRecord,

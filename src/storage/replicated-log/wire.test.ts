@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed } from '../../foundation/std/testing/index.ts';
-import type { LogEntry } from './core/entry.ts';
+import type { LogEntry } from './core/raft/entry.ts';
 import { limits } from './limits.ts';
 import { randomRaftEntry, votersWithIds } from './testing/entries.ts';
 import {

@@ -1,5 +1,5 @@
 import { type ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { LogEntry, Seat } from './core/entry.ts';
+import type { LogEntry, Seat } from './core/raft/entry.ts';
 import { limits } from './limits.ts';
 
 /**

@@ -21,7 +21,7 @@ import {
 } from './picture.ts';
 
 const waitMaxMs = 15_000;
-const electionFile = 'src/storage/replicated-log/core/election.ts';
+const electionFile = 'src/storage/replicated-log/core/raft/election.ts';
 
 /** Buys toys while the leader of the order replicas dies and returns. */
 export class ToystoreExperiment implements Experiment {

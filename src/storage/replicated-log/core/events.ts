@@ -1,25 +1,26 @@
-import type { RaftSnapshotHeader } from '../records.ts';
-import type { SnapshotStateChunks } from './applied-state.ts';
-import type { Member } from './entry.ts';
-import type { DiskIntegrityState } from './recovery.ts';
-import type { RecoveryTarget } from './witnesses.ts';
+import type {
+  Change,
+  RaftEffect,
+  RaftProposal,
+  RaftReport,
+  ReceivedSnapshot,
+  RequestCorrelationHandle,
+} from './raft/effects.ts';
+import type { LogPosition, Seat } from './raft/entry.ts';
 
-/** An opaque token for a request. The replica returns it with the response. */
-export type RequestCorrelationHandle = unknown;
+/** What a replica finds on its disk when it starts. */
+export type DiskIntegrityState =
+  /** Nothing appears to be missing. */
+  | 'whole'
+  /** The journal is damaged, or an earlier process has left a recovery marker to record a loss of data. */
+  | 'doubted'
+  /** The disk is empty. */
+  | 'blank';
 
-export type RaftProposal = {
-  readonly requester: RequestCorrelationHandle;
-  readonly command: Uint8Array;
-  /** The idempotency key, or the empty string for a command that is never retried. */
-  readonly request: string;
-};
-
-/** A complete snapshot received from another replica. */
-export interface ReceivedSnapshot {
-  /** The leader's term. */
-  readonly term: number;
-  readonly head: RaftSnapshotHeader;
-  readonly chunks: SnapshotStateChunks;
+/** What a replica that has lost data must reach, and who belonged to the group then. */
+export interface RecoveryTarget {
+  readonly last: LogPosition;
+  readonly seats: readonly Seat[];
 }
 
 export type ReplicaEvent = { readonly nowMs: number } & (
@@ -62,36 +63,8 @@ export type ReplicaEvent = { readonly nowMs: number } & (
   | { readonly type: 'shortened'; readonly index: number }
 );
 
-/** A membership change. Only one is in progress at a time. */
-export type Change =
-  | { readonly kind: 'add'; readonly id: number; readonly address: string }
-  | { readonly kind: 'remove'; readonly id: number };
-
-export type ProposalResult =
-  | { readonly kind: 'applied'; readonly index: number; readonly result: Uint8Array }
-  | { readonly kind: 'not-leader'; readonly leader: Member | undefined }
-  | { readonly kind: 'unknown' }
-  | { readonly kind: 'refused'; readonly why: 'busy' | 'full' };
-
-export type ReadResult = 'ready' | 'not-leader' | 'busy';
-
-export type ChangeResult =
-  | { readonly kind: 'changed' }
-  | { readonly kind: 'not-leader'; readonly leader: Member | undefined }
-  /** Leadership was lost during the change. Check the members to learn the outcome. */
-  | { readonly kind: 'unknown' }
-  /** The change was refused. `why` is a sentence for the operator. */
-  | { readonly kind: 'refused'; readonly why: string };
-
 export type ReplicaEffect =
-  | { readonly type: 'append'; readonly record: Uint8Array }
-  | { readonly type: 'send'; readonly to: string; readonly kind: number; readonly payload: Uint8Array }
-  | { readonly type: 'send-snapshot'; readonly to: string; readonly term: number }
-  /**
-   * Asks the driver to write the current state to a journal snapshot. The driver confirms with
-   * `snapshot-saved`.
-   */
-  | { readonly type: 'save-snapshot' }
+  | RaftEffect
   /**
    * Asks the driver to write the recovery marker, a file that records that this disk has lost votes or
    * entries, and what it must reach once that is known. The driver confirms with `doubt-noted`.
@@ -104,33 +77,13 @@ export type ReplicaEffect =
   | { readonly type: 'diverged'; readonly index: number }
   /** Recovery is complete, so the driver removes the recovery marker, and confirms with `doubt-cleared`. */
   | { readonly type: 'clear-doubt' }
-  | {
-      readonly type: 'answer';
-      readonly requester: RequestCorrelationHandle;
-      readonly answer: ProposalResult;
-    }
-  | {
-      readonly type: 'read-answer';
-      readonly requester: RequestCorrelationHandle;
-      readonly answer: ReadResult;
-    }
-  | {
-      readonly type: 'change-answer';
-      readonly requester: RequestCorrelationHandle;
-      readonly answer: ChangeResult;
-    }
   /** The role, term, leader, membership or readiness has changed. */
   | { readonly type: 'status' }
   | { readonly type: 'report'; readonly report: Report };
 
-/** The reason for starting an election. */
-export type ElectionCause = 'timeout' | 'link-lost' | 'handover';
-
 /** @internal */
 export type Report =
-  | { readonly type: 'election'; readonly term: number; readonly cause: ElectionCause }
-  | { readonly type: 'leader'; readonly term: number; readonly id: number }
-  | { readonly type: 'stepped-down'; readonly term: number; readonly why: string }
+  | RaftReport
   /**
    * The disk may have lost votes or entries. The replica neither votes nor responds until all other voters
    * have reported their state.
@@ -139,6 +92,5 @@ export type Report =
   /** The peers started a new log without this replica. It has a log of its own, so it does not join them. */
   | { readonly type: 'stranger' }
   | { readonly type: 'recollected'; readonly tookMs: number }
-  | { readonly type: 'handover'; readonly to: number }
   /** A peer has sent invalid data. */
   | { readonly type: 'malformed'; readonly from: string; readonly what: string };

@@ -1,10 +1,10 @@
 import type { DiskHealth } from '../../journal/index.ts';
-import { compareLogPositions, type Member } from './entry.ts';
-import type { RaftPersistentState } from './persistent-state.ts';
-import type { ReplicaRecovery } from './recovery.ts';
+import type { ReplicaRecovery } from './additions/recovery.ts';
+import type { StoredState } from './additions/stored-state.ts';
+import { compareLogPositions, type Member } from './raft/entry.ts';
 
 interface ReplicaCircumstances {
-  readonly state: RaftPersistentState;
+  readonly state: StoredState;
   readonly recovery: ReplicaRecovery | undefined;
   /** The addresses of the connected peers. */
   readonly linked: ReadonlySet<string>;

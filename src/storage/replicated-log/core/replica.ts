@@ -3,22 +3,26 @@ import type { DiskHealth } from '../../journal/index.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeRaftMessage, identityAnnouncedBy } from '../messages.ts';
-import { AppliedStateMachine, type WatchApplied } from './applied-state.ts';
-import { type RaftRole, RaftRoleMachine } from './consensus.ts';
-import { RaftElection } from './election.ts';
-import type { Member, Seat } from './entry.ts';
+import { AnnouncingOutbox } from './additions/announcing-outbox.ts';
+import type { AdditionsContext } from './additions/context.ts';
+import { RankedElectionTimer } from './additions/election-timer.ts';
+import { hastenElectionIfLeaderIsLost, resumeAfterPause } from './additions/failure-detection.ts';
+import { createRaftHooks } from './additions/hooks.ts';
+import { type AnnouncedIdentity, PeerIdentities } from './additions/identity.ts';
+import { MembershipInquiry } from './additions/membership-inquiry.ts';
+import { NonVoterRules } from './additions/non-voter.ts';
+import { PeerAddresses } from './additions/peer-addresses.ts';
+import { RecoveryProcedure, type RecoveryTimeouts } from './additions/recovery-procedure.ts';
+import { StoredState } from './additions/stored-state.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
-import { type AnnouncedIdentity, PeerIdentities } from './identity.ts';
-import { MembershipInquiry } from './membership-inquiry.ts';
-import { ReplicaEffectBuffer } from './outbox.ts';
-import { PeerAddresses } from './peer-addresses.ts';
-import { RaftPersistentState } from './persistent-state.ts';
 import { describeReplicaProblem } from './problem.ts';
-import { ReplicaRecovery } from './recovery.ts';
+import { AppliedStateMachine, type WatchApplied } from './raft/applied-state.ts';
+import type { RaftRole } from './raft/election.ts';
+import type { Member, Seat } from './raft/entry.ts';
+import { RaftServer } from './raft/server.ts';
 import { StatusChanges } from './status-changes.ts';
-import { reportedSeats } from './witnesses.ts';
 
-export interface ReplicaOptions {
+export interface ReplicaOptions extends RecoveryTimeouts {
   readonly id: number;
   /** All members at the first start. */
   readonly seats: readonly Seat[];
@@ -26,146 +30,146 @@ export interface ReplicaOptions {
   readonly machine: StateMachine;
   readonly buffers: LogBuffers;
   readonly disk: DiskHealth;
-  /**
-   * How long a replica with an intact disk waits for its peers to report whether it has lost votes or
-   * entries.
-   */
-  readonly recallPatienceMs: number;
-  /** How long a majority of empty disks waits for the other members before it starts a new log. */
-  readonly firstStartPatienceMs?: number | undefined;
   /** Returns a random number from 1 to `limits.logIdMax`. */
   readonly newLogId: () => number;
   readonly watch?: WatchApplied | undefined;
 }
 
 /**
- * One Raft replica (Ongaro and Ousterhout, USENIX ATC 2014; Ongaro's thesis, 2014). `consensus.ts` has roles
- * and terms, `persistent-state.ts` the durable state, and `recovery.ts` what follows the loss of it.
+ * One replica of the log: a Raft server (`raft/`), and what Holdfast adds to it (`additions/`). This class
+ * passes each event to the part that handles it. README.md maps the paper to the files.
  *
- * Invariant: a vote or the acknowledgement of an entry is sent only once it is durable.
+ * Invariants, besides those of the paper's figure 3:
+ * - A vote or the acknowledgement of an entry is sent only once it is durable.
+ * - Raft gets a message only from a peer of the same log at its own address, and only after this replica has
+ *   asked its peers whether it has lost data.
  * @internal
  */
 export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
-  readonly state: RaftPersistentState;
+  readonly state: StoredState;
   readonly applied: AppliedStateMachine;
-  readonly #options: ReplicaOptions;
-  readonly #outbox = new ReplicaEffectBuffer();
+  readonly #context: AdditionsContext;
+  readonly #outbox: AnnouncingOutbox;
   readonly #disk: DiskHealth;
-  readonly #election: RaftElection;
-  readonly #consensus: RaftRoleMachine;
+  readonly #raft: RaftServer;
+  readonly #recovery: RecoveryProcedure;
+  readonly #nonVoter: NonVoterRules;
   readonly #peers: PeerIdentities;
   readonly #addresses: PeerAddresses;
   readonly #inquiry: MembershipInquiry;
   readonly #statusChanges = new StatusChanges();
-  #recovery: ReplicaRecovery | undefined;
-  #isStranger = false;
   #marksAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: ReplicaOptions) {
-    const { id, seats, machine, buffers } = options;
-    this.#options = options;
-    this.#disk = options.disk;
-    const outbox = this.#outbox;
-    this.state = new RaftPersistentState({
-      id,
-      seats,
-      batchBytesMax: buffers.batchBytesMax,
-      append: (record) => {
-        this.#disk.appended();
-        outbox.push({ type: 'append', record });
-      },
-    });
-    outbox.belongTo(this.state);
+    const { id, seats, machine, buffers, disk, newLogId } = options;
+    const append = (record: Uint8Array): void => {
+      disk.appended();
+      this.#outbox.push({ type: 'append', record });
+    };
+    const state = new StoredState({ id, seats, batchBytesMax: buffers.batchBytesMax, append });
+    this.state = state;
     this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
-    this.#election = new RaftElection(this.state, new Prng(options.seed));
-    this.#peers = new PeerIdentities(this.state.identity);
-    this.#addresses = new PeerAddresses(this.state.membership);
-    this.#inquiry = new MembershipInquiry(this.state);
-    this.#consensus = new RaftRoleMachine({
-      state: this.state,
+    this.#disk = disk;
+    this.#outbox = new AnnouncingOutbox(state);
+    this.#peers = new PeerIdentities(state.identity);
+    this.#addresses = new PeerAddresses(state.membership);
+    this.#inquiry = new MembershipInquiry(state);
+
+    const context: AdditionsContext = {
+      state,
       applied: this.applied,
-      outbox,
+      outbox: this.#outbox,
       buffers,
-      disk: this.#disk,
-      election: this.#election,
+      disk,
+      timer: new RankedElectionTimer(state, new Prng(options.seed)),
       peers: this.#peers,
-      newLogId: options.newLogId,
-      floor: () => this.#recovery?.floor,
       inquiry: this.#inquiry,
+      newLogId,
+    };
+    this.#context = context;
+    this.#recovery = new RecoveryProcedure(context, options, () => this.#raft.isSavingSnapshot);
+    this.#nonVoter = new NonVoterRules(context);
+
+    const hooks = createRaftHooks(context, {
+      nonVoter: this.#nonVoter,
+      recovery: this.#recovery,
+      follower: () => this.#raft.follower,
     });
+    this.#raft = new RaftServer({ ...context, hooks });
   }
 
   get role(): RaftRole {
-    return this.#consensus.role;
+    return this.#raft.role;
   }
 
   get leader(): Member | undefined {
-    return this.#consensus.leader;
+    return this.#raft.knownLeader;
   }
 
   get hasLeader(): boolean {
-    return this.#consensus.hasLeader;
+    return this.#raft.hasLeader;
   }
 
   /** Whether this replica is the leader and has applied every committed entry. */
   get isLeading(): boolean {
-    const { lead } = this.#consensus;
-    return lead !== undefined && this.applied.index >= lead.first;
+    return this.#raft.asLeader?.replication.hasCommittedInTerm === true;
   }
 
   /** False once this replica knows that it was removed, or never added. A leader contacts only members. */
   get isMember(): boolean {
-    return this.#consensus.hasLeader || this.#inquiry.isMember;
+    return this.#raft.hasLeader || this.#inquiry.isMember;
   }
 
   /** Whether this replica should be sent requests, and a rollout may go on to the next one. */
   get isReady(): boolean {
-    const hasCopy = this.#recovery?.isReady !== false;
+    const hasCopy = this.#recovery.current?.isReady !== false;
     return hasCopy && this.isMember && this.#inquiry.isVoter && !this.#disk.isOverdue;
   }
 
   /** The replicas to which this one needs links. */
   get peers(): readonly Member[] {
     const { id, membership } = this.state;
-    return [...membership.seats, ...(this.#recovery?.queried ?? [])].filter((peer) => peer.id !== id);
+    return [...membership.seats, ...(this.#recovery.current?.queried ?? [])].filter(
+      (peer) => peer.id !== id,
+    );
   }
 
   /** Whether this replica would store a vote or an entry now. */
   get canWrite(): boolean {
-    return this.#recovery?.isInProgress === false && !this.#disk.isStuck;
+    return this.#recovery.hasRejoined && !this.#disk.isStuck;
   }
 
   /** See `ReplicaRecovery.hasTimedOut`. */
   get hasRecoveryTimedOut(): boolean {
-    return this.#recovery?.hasTimedOut === true;
+    return this.#recovery.current?.hasTimedOut === true;
   }
 
   /** Why this replica has no leader or takes no part, and what to do. Undefined if all is well. */
   get problem(): string | undefined {
     return describeReplicaProblem({
       state: this.state,
-      recovery: this.#recovery,
+      recovery: this.#recovery.current,
       linked: this.#outbox.linked,
       foreign: this.#peers.foreign,
       misplaced: this.#addresses.misplaced,
       isMember: this.isMember,
-      isStranger: this.#isStranger,
+      isStranger: this.#recovery.isStranger,
       isVoter: this.#inquiry.isVoter,
       disk: this.#disk,
-      hasLeader: this.#consensus.hasLeader,
+      hasLeader: this.#raft.hasLeader,
     });
   }
 
   /** The number of entries that a follower lacks, as far as the leader knows. */
   lagOf(id: number): number | undefined {
-    const match = this.#consensus.lead?.matchOf(id);
+    const match = this.#raft.asLeader?.replication.progressOf(id)?.matchIndex;
     return match === undefined ? undefined : this.state.log.lastIndex - match;
   }
 
   /** The time of the next wake-up. */
   get wakeAtMs(): number {
-    const recallAtMs = this.#recovery?.wakeAtMs ?? Number.POSITIVE_INFINITY;
-    return Math.min(this.#consensus.wakeAtMs, recallAtMs, this.#marksAtMs);
+    const recallAtMs = this.#recovery.current?.wakeAtMs ?? Number.POSITIVE_INFINITY;
+    return Math.min(this.#raft.wakeAtMs, recallAtMs, this.#marksAtMs);
   }
 
   step(event: ReplicaEvent): readonly ReplicaEffect[] {
@@ -173,12 +177,13 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     this.#take(event);
     // A new proposal or read has not been written or sent yet, so it cannot have enabled any progress.
     if (event.type === 'propose' || event.type === 'read') return this.#outbox.effects;
-    this.#consensus.settle();
+    this.#raft.settle();
+    this.#nonVoter.stepDownIfHandedBack(this.#raft);
 
     // While a snapshot is being saved, the journal still has the entries that it replaces.
-    if (!this.#consensus.isSaving) this.state.noteApplied(this.applied.index);
+    if (!this.#raft.isSavingSnapshot) this.state.noteApplied(this.applied.index);
     for (const address of this.#outbox.linked) this.#outbox.announceIdentity(address);
-    if (this.#consensus.hasLeader) this.#inquiry.end();
+    if (this.#raft.hasLeader) this.#inquiry.end();
 
     this.#disk.check(event.nowMs);
     this.#persistMarks();
@@ -187,81 +192,74 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   }
 
   #take(event: ReplicaEvent): void {
-    const consensus = this.#consensus;
+    const raft = this.#raft;
     switch (event.type) {
       case 'start':
-        this.#start(event);
+        this.#recovery.start(event.condition, event.target);
         break;
       case 'wake':
         this.#wake();
         break;
       case 'flush':
-        consensus.lead?.flush();
+        raft.asLeader?.flush();
         break;
       case 'link-up':
         this.#outbox.link(event.address);
-        consensus.lead?.linkUp(event.address);
-        this.#recovery?.requestAgain();
-        this.#recover();
+        raft.asLeader?.onLinkUp(event.address);
+        this.#recovery.current?.requestAgain();
+        this.#recovery.advance();
         break;
       case 'link-down':
         this.#outbox.unlink(event.address);
         this.#peers.unlink(event.address);
         this.#addresses.unlink(event.address);
-        consensus.linkDown(event.address);
+        raft.onLinkDown(event.address);
+        hastenElectionIfLeaderIsLost(raft, this.#context, event.address);
         break;
       case 'message':
         this.#receive(event.from, event.kind, event.payload);
         break;
       case 'paused':
-        if (this.#recovery?.isInProgress === false) consensus.paused(event.pausedMs);
+        if (this.#recovery.hasRejoined) resumeAfterPause(raft, this.#context, event.pausedMs);
         break;
       case 'durable':
         this.#disk.flushed(event.records);
         this.state.durable(event.records);
-        this.#endRecovery();
+        this.#recovery.endIfCaughtUp();
         break;
       case 'disk':
         this.#disk.refusing = event.refusing;
         break;
       case 'propose':
-        consensus.propose(event.proposal);
+        raft.propose(event.proposal);
         break;
       case 'read':
-        consensus.read(event.requester);
+        raft.read(event.requester);
         break;
       case 'change':
-        consensus.change(event.requester, event.change);
+        raft.changeMembers(event.requester, event.change);
         break;
       case 'snapshot-sent':
-        consensus.lead?.snapshotSent(event.to);
+        raft.asLeader?.onSnapshotSent(event.to);
         break;
       case 'snapshot-received':
         this.#install(event);
         break;
       case 'snapshot-saved':
-        consensus.saved();
-        this.#endRecovery();
+        raft.onSnapshotSaved();
+        this.#recovery.endIfCaughtUp();
         break;
       case 'doubt-noted':
-        this.#recovery?.noted();
-        this.#recover();
+        this.#recovery.current?.noted();
+        this.#recovery.advance();
         break;
       case 'doubt-cleared':
-        this.#recovery?.cleared();
+        this.#recovery.current?.cleared();
         break;
       case 'shortened':
         this.#compact(event.index);
         break;
     }
-  }
-
-  #start({ condition, target }: Extract<ReplicaEvent, { type: 'start' }>): void {
-    const { recallPatienceMs, firstStartPatienceMs } = this.#options;
-    this.#recovery = new ReplicaRecovery(this.state, condition, recallPatienceMs, firstStartPatienceMs);
-    this.#recovery.start(this.#outbox.nowMs, target);
-    if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });
-    this.#recover();
   }
 
   #wake(): void {
@@ -270,48 +268,15 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       // On a full disk, the peers' counts of votes and entries are not persisted, because those records would
       // only pile up.
       if (this.state.marks.isChanged && this.#disk.refusing === undefined) this.state.writeMarks();
-      if (this.#recovery?.isInProgress === false) this.#outbox.announceMark();
+      if (this.#recovery.hasRejoined) this.#outbox.announceMark();
     }
-    this.#recover();
-    if (this.#recovery?.isInProgress !== true) this.#consensus.wake();
+    this.#recovery.advance();
+    if (this.#recovery.hasRejoined) this.#raft.wake();
 
-    if (this.#consensus.hasLeader || this.#recovery?.isQuerying === true) return;
+    if (this.#raft.hasLeader || this.#recovery.current?.isQuerying === true) return;
     for (const { address } of this.#inquiry.due(this.#outbox.nowMs)) {
       this.#outbox.send(address, { kind: 'recall' });
     }
-  }
-
-  /** Queries the peers, and rejoins once enough of them have responded. */
-  #recover(): void {
-    const recovery = this.#recovery;
-    const outbox = this.#outbox;
-    if (recovery?.isQuerying !== true) return;
-    for (const { address } of recovery.due(outbox.nowMs)) outbox.send(address, { kind: 'recall' });
-    const wasBlank = recovery.condition === 'blank';
-    const wasInProgress = recovery.isInProgress;
-    const verdict = recovery.judge(outbox.nowMs);
-    if (verdict === 'forgotten') {
-      outbox.report({ type: 'doubt', why: wasBlank ? 'blank' : 'old-copy' });
-      outbox.push({ type: 'note-doubt' });
-    }
-    if (verdict === 'targeted') outbox.push({ type: 'note-doubt', target: recovery.target });
-    if (verdict === 'stranger' && !this.#isStranger) outbox.report({ type: 'stranger' });
-    this.#isStranger = verdict === 'stranger';
-    if (verdict !== 'done') return;
-
-    if (wasInProgress) {
-      outbox.report({ type: 'recollected', tookMs: outbox.nowMs - recovery.sinceMs });
-      this.state.begin();
-      this.#election.postpone(outbox.nowMs);
-    }
-    this.#endRecovery();
-  }
-
-  /** Ends recovery once the disk again has everything that it may have lost. */
-  #endRecovery(): void {
-    const recovery = this.#recovery;
-    if (recovery === undefined || this.#consensus.isSaving) return;
-    if (recovery.catchUp() && recovery.condition === 'doubted') this.#outbox.push({ type: 'clear-doubt' });
   }
 
   #receive(from: string, kind: number, payload: Uint8Array): void {
@@ -333,46 +298,40 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     if (!this.#peers.accepts(from, message.kind) || !this.#addresses.admit(peer)) return;
 
     if (message.kind === 'recall') {
-      this.#sendRecoveryResponse(from, sender.id);
+      this.#recovery.respondTo(peer);
       return;
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
       const response = { ...message, id: sender.id };
       this.#inquiry.answered(response);
-      this.#recovery?.answered(from, response);
-      this.#recover();
-    } else if (this.#recovery?.isInProgress === false) {
-      this.#consensus.hear(peer, message);
+      this.#recovery.current?.answered(from, response);
+      this.#recovery.advance();
+    } else if (this.#recovery.hasRejoined) {
+      this.#raft.receive(peer, message);
     }
   }
 
   #onIdentity(from: string, identity: AnnouncedIdentity): void {
     this.#peers.hear(from, identity);
     const isFromMember = this.state.membership.at(from) !== undefined;
-    if (isFromMember && identity.logId !== undefined) this.#recovery?.heardOfLog();
+    if (isFromMember && identity.logId !== undefined) this.#recovery.current?.heardOfLog();
 
     const { foreign } = this.#peers;
     const isOutnumbered = this.state.membership.isMajority(({ address }) => foreign.includes(address));
     if (isOutnumbered) this.#outbox.report({ type: 'stranger' });
   }
 
-  #sendRecoveryResponse(to: string, id: number): void {
-    const { term, log, isBlank, marks } = this.state;
-    const seats = reportedSeats(this.state, this.#recovery?.lacksCopy === true);
-    this.#outbox.send(to, { kind: 'recalled', term, last: log.last, isBlank, mark: marks.of(id), seats });
-  }
-
   #install({ from, received }: Extract<ReplicaEvent, { type: 'snapshot-received' }>): void {
-    if (this.#recovery?.isInProgress !== false || !this.#peers.accepts(from, 'append')) return;
+    if (!this.#recovery.hasRejoined || !this.#peers.accepts(from, 'append')) return;
     const leader = { id: received.head.id, address: from };
-    if (this.#addresses.admit(leader)) this.#consensus.install(leader, received);
+    if (this.#addresses.admit(leader)) this.#raft.receiveSnapshot(leader, received);
   }
 
   /** Entries covered by a snapshot are kept in memory only for followers that lag slightly. */
   #compact(index: number): void {
     const { log, membership } = this.state;
-    const { trailingEntriesMax, trailingBytesMax } = this.#options.buffers;
+    const { trailingEntriesMax, trailingBytesMax } = this.#context.buffers;
     log.dropUntil(Math.min(index, log.beyond(trailingEntriesMax, trailingBytesMax)));
     membership.dropUntil(log.base.index);
   }

@@ -10,11 +10,10 @@ import {
   openJournal,
   type Replay,
 } from '../../journal/index.ts';
-import type { WatchApplied } from '../core/applied-state.ts';
-import { isMemberId, type Member } from '../core/entry.ts';
-import type { DiskIntegrityState } from '../core/recovery.ts';
+import type { DiskIntegrityState, RecoveryTarget } from '../core/events.ts';
+import type { WatchApplied } from '../core/raft/applied-state.ts';
+import { isMemberId, type Member } from '../core/raft/entry.ts';
 import { Replica } from '../core/replica.ts';
-import type { RecoveryTarget } from '../core/witnesses.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeRaftJournalRecord } from '../records.ts';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Disk, DiskFile, DiskOutcome } from '../../../foundation/host/index.ts';
-import type { RecoveryTarget } from '../core/witnesses.ts';
+import type { RecoveryTarget } from '../core/events.ts';
 import { limits } from '../limits.ts';
 import { decodeRecoveryTarget, encodeRecoveryTarget } from '../records.ts';
 
@@ -17,8 +17,8 @@ export type RecoveryMarker =
 
 /**
  * A file which records that this disk has lost votes or entries, and that the replica has not yet recovered
- * them from its peers (`core/recovery.ts`). It is durable before the journal is repaired, so that no crash
- * can hide the damage.
+ * them from its peers (`core/additions/recovery.ts`). It is durable before the journal is repaired, so that
+ * no crash can hide the damage.
  *
  * It is empty until the peers have responded, and then holds a CRC-32 and the recovery's target. 0.8.0 and
  * earlier leave it empty, and ignore its contents.

@@ -2,19 +2,16 @@ import type { Connection, ConnectionHandlers, Host, Timer } from '../../../found
 import { drive, HoldfastError, type Observe } from '../../../foundation/std/index.ts';
 import type { LinkEvent, MessageTraces } from '../../../network/link/index.ts';
 import { AppendQueue, type Journal } from '../../journal/index.ts';
-import type { Member, Seat } from '../core/entry.ts';
 import type {
-  Change,
-  ChangeResult,
-  ProposalResult,
-  ReadResult,
+  DiskIntegrityState,
+  RecoveryTarget,
   ReplicaEffect,
   ReplicaEvent,
   Report,
 } from '../core/events.ts';
-import type { DiskIntegrityState } from '../core/recovery.ts';
+import type { Change, ChangeResult, ProposalResult, ReadResult } from '../core/raft/effects.ts';
+import type { Member, Seat } from '../core/raft/entry.ts';
 import type { Replica } from '../core/replica.ts';
-import type { RecoveryTarget } from '../core/witnesses.ts';
 import { type CommandLabels, describeLogChange, notedStateOf } from '../describe-state.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { createSnapshotSource } from '../snapshot.ts';

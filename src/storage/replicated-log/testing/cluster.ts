@@ -6,8 +6,8 @@ import {
   type SimulatedHost,
   type Simulation,
 } from '../../../verification/simulator/index.ts';
-import type { Member } from '../core/entry.ts';
-import type { Change, ChangeResult, ReadResult } from '../core/events.ts';
+import type { Change, ChangeResult, ReadResult } from '../core/raft/effects.ts';
+import type { Member } from '../core/raft/entry.ts';
 import {
   type LogStatus,
   type OpenedLog,

@@ -1,4 +1,4 @@
-import type { DiskIntegrityState } from '../core/recovery.ts';
+import type { DiskIntegrityState } from '../core/events.ts';
 import type { Replica } from '../core/replica.ts';
 import type { LogBuffers } from '../limits.ts';
 import { decodeRaftJournalRecord } from '../records.ts';

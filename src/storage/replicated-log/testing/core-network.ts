@@ -1,16 +1,14 @@
 import { drive, must } from '../../../foundation/std/index.ts';
 import { DiskHealth } from '../../journal/index.ts';
+import type { ReplicaEffect, ReplicaEvent, Report } from '../core/events.ts';
 import type {
   Change,
   ChangeResult,
   ProposalResult,
   ReadResult,
   ReceivedSnapshot,
-  ReplicaEffect,
-  ReplicaEvent,
-  Report,
   RequestCorrelationHandle,
-} from '../core/events.ts';
+} from '../core/raft/effects.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { decodeRaftMessage, identityAnnouncedBy, type RaftMessage } from '../messages.ts';

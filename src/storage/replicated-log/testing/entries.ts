@@ -1,7 +1,7 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement, randomNumber, randomText } from '../../../foundation/std/testing/index.ts';
-import type { LogEntry, Seat } from '../core/entry.ts';
-import type { InMemoryLog } from '../core/log.ts';
+import type { LogEntry, Seat } from '../core/raft/entry.ts';
+import type { InMemoryLog } from '../core/raft/log.ts';
 import { commandRaftEntry, membershipRaftEntry, noOpRaftEntry } from '../wire.ts';
 
 /** Parses entries. `1 2x` is an empty entry of term 1 and the command x of term 2. */

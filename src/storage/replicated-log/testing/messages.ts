@@ -1,6 +1,6 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement, randomNumber } from '../../../foundation/std/testing/index.ts';
-import type { LogPosition } from '../core/entry.ts';
+import type { LogPosition } from '../core/raft/entry.ts';
 import { type RaftMessage, raftMessageKinds } from '../messages.ts';
 import { randomRaftEntry, randomRaftMembership } from './entries.ts';
 

@@ -1,6 +1,6 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement, randomNumber } from '../../../foundation/std/testing/index.ts';
-import type { TermAndVote } from '../core/ballot.ts';
+import type { TermAndVote } from '../core/raft/persistent-state.ts';
 import type { RaftJournalRecord, SnapshotChunk } from '../records.ts';
 import { randomRaftEntry, randomRaftMembership } from './entries.ts';
 import { randomLogPosition } from './messages.ts';

@@ -1,5 +1,5 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { LogEntry, LogPosition } from '../core/entry.ts';
+import type { LogEntry, LogPosition } from '../core/raft/entry.ts';
 import type { RaftMessage } from '../messages.ts';
 import {
   decodeMessageInFlight,
