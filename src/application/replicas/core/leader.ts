@@ -17,6 +17,7 @@ export interface LeaderDiscoveryOptions {
  * that hangs is abandoned as soon as another has proved itself. A leader that rejects a request or is
  * unreachable is abandoned at once.
  *
+ * Invariants:
  * - A request is at one replica at a time, or waits. The leader has at most `atLeaderMax`.
  * - All requests share one search, so a failover costs each at most one more attempt.
  * - Redirects may be stale and form a cycle, so at most `immediateRetriesMax` are followed between two
