@@ -153,19 +153,6 @@ describe('readiness', () => {
     expect(cluster.propose(cluster.leader(), 'a')).toMatchObject({ kind: 'applied' });
   });
 
-  it('a replacement is not ready while its copy is only in memory', () => {
-    const cluster = RaftTestCluster.ready(3);
-    cluster.propose('n3', 'a');
-    wipe(cluster, 'n1');
-    cluster.problem('n1');
-    cluster.host('n1').faults.inject({ kind: 'disk', delayMs: 600 });
-    cluster.until(() => cluster.texts('n1').includes('a'), 'n1 has applied the copy', 60_000);
-
-    cluster.host('n1').faults.inject({ kind: 'disk', delayMs: 5_000 });
-    expect(cluster.log('n1').replica.state.lastDurable.index).toBeLessThan(2);
-    expect(isReady(cluster, 'n1')).toBe(false);
-  });
-
   it('the fourth of five replicas that start in turn says to start all before waiting', () => {
     const cluster = new RaftTestCluster(0);
     cluster.names.push('n1', 'n2', 'n3', 'n4', 'n5');

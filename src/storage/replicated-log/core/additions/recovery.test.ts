@@ -350,3 +350,30 @@ it('a recovering replica does not busy-loop after a process pause', () => {
   network.pass(limits.firstStartPatienceMs - 1);
   expect(network.reports).toEqual([]);
 });
+
+describe('the recovery marker', () => {
+  it.each([
+    ['the copied entries are', (disk) => disk.wipe()],
+    ['the abstention of a replica that lacks no entry is', (disk) => disk.tear(0)],
+  ])('is removed only when %s durable', (_what, damage) => {
+    const network = begun();
+    network.crash('r1');
+    damage(network.disk('r1'));
+    network.start('r1');
+
+    const replica = network.replica('r1');
+    const { lastIndex } = network.replica('r3').state.log;
+    for (let step = 0; step < 100; step++) {
+      if (replica.canWrite && replica.state.log.lastIndex === lastIndex) break;
+      network.sync('r1');
+      if (network.parcels.length > 0) network.deliver(network.parcels.shift());
+      else network.wake('r3');
+    }
+    network.do('r1', { type: 'wake' });
+    expect(replica.state.log.lastIndex).toBe(lastIndex);
+    expect([network.disk('r1').isDoubted, replica.isReady]).toEqual([true, false]);
+
+    network.sync('r1');
+    expect([network.disk('r1').isDoubted, replica.isReady]).toEqual([false, true]);
+  });
+});
