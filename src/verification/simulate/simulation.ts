@@ -218,7 +218,7 @@ export class Simulation {
       {
         ...explored,
         untested: [...explored.untested, ...untested, ...leftOut],
-        notes: [...(source?.notes ?? []), ...warnings],
+        notes: [...(source?.notes ?? []), ...explored.notes, ...warnings],
       },
       {
         ...judging,

@@ -120,6 +120,12 @@ function overlap(
   });
 }
 
+/** In one process, the other call may wait for the held one's mutex or connection, and time out there. */
+function mayHaveGivenUpWaiting({ instance }: ConcurrentCallPair, found: TrialObservation): boolean {
+  const hasReachedStore = [...found.points, ...found.uncommitted].some(({ isDuringHold }) => isDuringHold);
+  return instance === 0 && didOnlySecondCallReturn500(found) && !hasReachedStore;
+}
+
 async function* violationsIn(
   state: ExploredSystemState,
   race: ConcurrentCallPair,
@@ -137,11 +143,13 @@ async function* violationsIn(
     calls,
     found,
     baselines: { heldFirst: serial.heldFirst, otherFirst: serial.otherFirst },
+    isInOneProcess: race.instance === 0,
   };
 
   // A timeout may have been caused by pausing the call, and not by a bug.
   const failed = calls.find((_, index) => found.replies[index]?.status === 500);
-  const mayHaveTimedOut = stallMs > 0 || race.point.kind === 'request';
+  const mayHaveTimedOut =
+    stallMs > 0 || race.point.kind === 'request' || mayHaveGivenUpWaiting(race, found);
   if (found.replies.some(isReplyOutcomeUnknown) && (failed === undefined || mayHaveTimedOut)) return;
 
   yield unfinishedWorkViolation(violation);

@@ -100,6 +100,9 @@ export interface TableCode {
   readonly writers: readonly string[];
 }
 
+/** What the held work of a race had relied on. It decides the remedy. */
+export type RacePattern = 'redis-read' | 'unlocked-read' | 'check-before-insert' | 'unconditional-write';
+
 /** What is known of every finding. */
 interface FindingAccount extends FindingIdentity {
   /** What led to it. */
@@ -127,6 +130,7 @@ interface FindingJudgement {
   readonly code: TableCode | undefined;
   /** Whether two rows were inserted into a table that gets fewer in every undisturbed run. */
   readonly hasSecondInsert: boolean;
+  readonly racePattern: RacePattern | undefined;
   /** Set for a race that has shown only when one process got both calls. */
   readonly needsOneProcess: true | undefined;
   readonly rank: FindingRank;
@@ -169,6 +173,7 @@ export interface Finding extends FindingDescription {
   readonly acceptedHarm?: HarmKind | undefined;
   /** The last lines that the services logged. */
   readonly log: readonly string[];
+  /** It is empty if no advice is known to fit. */
   readonly remedy: string;
   /** Instructions for replaying the finding. */
   readonly replay: string;

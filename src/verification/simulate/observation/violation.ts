@@ -87,6 +87,8 @@ export interface ComparedTrial {
   readonly interference: Interference;
   readonly found: TrialObservation;
   readonly baselines: Baselines;
+  /** Whether one process got both of two overlapping calls. */
+  readonly isInOneProcess?: boolean;
 }
 
 /** `heldAt` has the tables at which the subject was held. */

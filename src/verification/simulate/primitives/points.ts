@@ -69,6 +69,9 @@ export const isPlatformTable = (table: string): boolean =>
 /** Whether a fault point concerns only the platform's own tables. */
 export const touchesOnlyPlatformTables = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);
 
+export const isRedisPoint = ({ tables }: FaultPoint): boolean =>
+  tables.every((table) => table.startsWith('redis.'));
+
 export const isApplicationCommit = (point: FaultPoint): boolean =>
   point.kind === 'commit' && !touchesOnlyPlatformTables(point);
 

@@ -33,11 +33,12 @@ it('keeps an entry short, however many findings and tables it has', () => {
 });
 
 it.each([
-  ['carts', 'postgresql', /FOR UPDATE/, /Redis/],
-  ['carts', 'sqlite', /one transaction/, /FOR UPDATE|Redis/],
-  ['redis.cart', 'postgresql', /Lua/, /UPDATE/],
-])('advises only what fits %s beside %s', (table, system, fitting, foreign) => {
-  const remedy = remedyFor({ ...first, code: { table } }, system);
+  ['unlocked-read', 'postgresql', /FOR UPDATE/, /Redis/],
+  ['unlocked-read', 'sqlite', /one transaction/, /FOR UPDATE|Redis/],
+  ['check-before-insert', 'sqlite', /unique constraint/, /FOR UPDATE|serializable/],
+  ['redis-read', 'postgresql', /Lua/, /UPDATE/],
+])('advises only what fits the pattern %s beside %s', (racePattern, system, fitting, foreign) => {
+  const remedy = remedyFor({ ...first, racePattern }, system);
   expect(remedy).toMatch(fitting);
   expect(remedy).not.toMatch(foreign);
 });

@@ -14,6 +14,7 @@ import { replyOutcomeOf } from '../run/call.ts';
 import type { VerdictDescriber } from '../search/findings.ts';
 import { baselineLabels, describeFurtherDifferences, describeHarm } from './harm.ts';
 import { tableCodeOf } from './location.ts';
+import { racePatternOf } from './race-pattern.ts';
 import { summarizeRow } from './row-summary.ts';
 import { titleOf } from './title.ts';
 
@@ -65,8 +66,9 @@ function violationEvidenceOf(
     ].map(shown),
     code: harmed && tableCodeOf(violation, bareTableName(harmed.table)),
     hasSecondInsert: hasSecondInsert(violation),
+    racePattern: racePatternOf(violation, harmed?.table.startsWith('redis.') === true),
     // The search tries a second instance first.
-    needsOneProcess: (violation.kind === 'raced-calls' && violation.race.instance === 0) || undefined,
+    needsOneProcess: violation.isInOneProcess || undefined,
     rank,
     needsFault:
       interference.kind === 'hold'

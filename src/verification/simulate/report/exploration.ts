@@ -84,7 +84,7 @@ function describeWarnings([first, ...others]: readonly Finding[]): string[] {
   const noise = new Set([first, ...others].flatMap((each) => each.noise ?? []));
   const doubt = noise.size > 0 ? [...noise].join('.\n  ') : first.doubt;
 
-  const text = doubt === undefined ? `${title}. ${remedy}` : `${doubt}.\n  Seen when ${title}.`;
+  const text = doubt === undefined ? `${title}. ${remedy}`.trimEnd() : `${doubt}.\n  Seen when ${title}.`;
   const logged = check === 'error' ? log.at(-1) : undefined;
   const lines = [
     `${text} [${[id, page ?? []].flat().join(', ')}]`,

@@ -70,7 +70,8 @@ export function renderFindingHtml(finding: Finding, story: readonly RunLogEvent[
     harm && `<p>${withCode(title)}.</p>`,
     ...describeCode(finding).map((line) => `<p><b>Code.</b> ${withCode(line)}</p>`),
     ...(finding.furtherDifferences ?? []).map((line) => `<p><b>Differs.</b> ${withCode(line)}</p>`),
-    `<p><b>Remedy.</b> ${withCode(remedy)}</p><pre>${escapeMarkup(replay)}</pre>`,
+    remedy && `<p><b>Remedy.</b> ${withCode(remedy)}</p>`,
+    `<pre>${escapeMarkup(replay)}</pre>`,
     steps.length > 0 &&
       `<h2>Calls <small>the diagram shows those in bold</small></h2><ul>${steps.join('')}</ul>`,
     found.length > 0 &&

@@ -241,10 +241,10 @@ export class SimulationRun {
       this.stores.push(await SnapshottableSqlStore.open(service, this.databases.get(service), changes));
   }
 
-  async snapshot(): Promise<RowsByTable> {
+  async snapshot(expiringState = this.expiringState): Promise<RowsByTable> {
     return Object.assign(
       {},
-      ...(await Promise.all(this.stores.map((store) => store.snapshot(this.expiringState)))),
+      ...(await Promise.all(this.stores.map((store) => store.snapshot(expiringState)))),
     );
   }
 

@@ -7,6 +7,12 @@ import type { SimulatedCall } from '../run/call.ts';
 export const sharedIdFieldsOf = (one: SimulatedCall, other: SimulatedCall): string[] =>
   sharedFieldsOf(one, other).filter((field) => nameEndsWith(field, 'rowKey'));
 
+/** Whether two calls are requests that one process may serve at once. They then share its memory. */
+export const mayShareProcess = (
+  { operation: one }: SimulatedCall,
+  { operation: other }: SimulatedCall,
+): boolean => !one.isTimer && !other.isTimer && one.service === other.service;
+
 /** Whether one of the calls writes a table that the other uses. */
 export function mayCallsConflictOnTables(first: CandidateCall, second: CandidateCall): boolean {
   const { isTimer, method } = second.call.operation;

@@ -18,6 +18,7 @@ import { isApplicationCommit, isBackgroundWorkCommit } from '../primitives/point
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../run/call.ts';
 import { redisKeyPrefixOf } from '../stores/redis/commands.ts';
 import type { Stage } from './stage.ts';
+import { warnOfUncomparedWrite } from './uncompared-keys.ts';
 
 /**
  * Runs each call alone, and adds those that end without a server error to the stage's candidates. A call that
@@ -78,6 +79,7 @@ async function tryAlone(
   if (coverage.isNew(`alone ${first.behaviour}`) && !isPlainRefusal && !isUneventful)
     await study(stage, first, isKnown);
   if (isOriginal) await stage.run(rowOwnershipCheck(call), call);
+  await warnOfUncomparedWrite(stage, first);
   return runAlone();
 }
 

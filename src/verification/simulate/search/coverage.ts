@@ -50,6 +50,8 @@ export class ExplorationCoverage {
   readonly unrepeatable = new Map<string, string>();
   /** How often each operation has wasted time, by leaving work unfinished or by only waiting. */
   readonly slowCounts = new Map<string, number>();
+  /** Set once a request was seen to do its work in Redis keys that are not compared. */
+  uncomparedKeysWarning: string | undefined;
   /** The number of distinct behaviours discovered so far. */
   discoveries = 0;
   readonly #visits = new Map<string, number>();

@@ -106,7 +106,7 @@ export class StateExplorer {
       stopReason: this.#stopReason,
       stoppedWhile: this.#activity,
       untested,
-      notes: [],
+      notes: coverage.uncomparedKeysWarning === undefined ? [] : [coverage.uncomparedKeysWarning],
     };
   }
 

@@ -1,20 +1,11 @@
 import { expect, it } from 'vitest';
 import { exploreProgram } from '../programs/testing/explore.ts';
-
-/** A real client would load hundreds of modules at each restart. */
-const client = String.raw`async function redis(...words) {
-  const socket = require('net').connect(6379);
-  const lines = words.map(String).flatMap((word) => ['$' + word.length, word]);
-  socket.write(['*' + words.length, ...lines, ''].join('\r\n'));
-  const [reply] = await require('events').once(socket, 'data');
-  socket.end();
-  return String(reply).split('\r\n')[1];
-}`;
+import { redisClientSource } from '../programs/testing/redis-client.ts';
 
 const program = {
   schema: 'CREATE TABLE notes (id serial)',
   requests: [['GET /total'], ['POST /add']],
-  routes: `${client}
+  routes: `${redisClientSource}
     route('GET /total', () => redis('GET', 'app:total'));
     route('POST /add', async () => redis('SET', 'app:total', Number(await redis('GET', 'app:total')) + 10));
 

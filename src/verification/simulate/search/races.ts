@@ -21,7 +21,7 @@ import type { TrialObservation, VisitedFaultPoint } from '../observation/observa
 import { isDeadlineExpiryCall } from '../observation/timers.ts';
 import { isThrottledReply } from '../observation/wear.ts';
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../run/call.ts';
-import { mayCallsConflictOnTables, sharedIdFieldsOf } from './conflicts.ts';
+import { mayCallsConflictOnTables, mayShareProcess, sharedIdFieldsOf } from './conflicts.ts';
 import type { Stage } from './stage.ts';
 
 /** How two calls affect each other when they run one at a time. */
@@ -56,7 +56,7 @@ async function racePairNow(stage: Stage, first: CandidateCall, second: Candidate
   const other = second.call;
 
   if (coverage.perishable.has(held.operation.name)) await racePastDeadline(stage, first, second);
-  if (!mayCallsConflictOnTables(first, second)) return;
+  if (!mayCallsConflictOnTables(first, second)) return raceUnrelated(stage, first, second);
 
   const kind = pairKindOf(first, second);
   if (second.isWriter && first !== second && coverage.isAnyDue(`order ${kind}`, ['', ...second.labels]))
@@ -74,6 +74,21 @@ async function racePairNow(stage: Stage, first: CandidateCall, second: Candidate
   const late = points.filter((point) => !early.includes(point));
   await race(stage, first, second, early, interaction);
   if (late.length > 0) stage.postpone(() => race(stage, first, second, late, interaction));
+}
+
+/**
+ * Requests that share no table may still share a connection, on which one ends the other's transaction. So
+ * they meet once in one process, after the first write of that transaction.
+ */
+async function raceUnrelated(stage: Stage, first: CandidateCall, second: CandidateCall): Promise<void> {
+  const held = first.call;
+  const other = second.call;
+  const point = first.alone.uncommitted.find(({ isAfterResponse }) => !isAfterResponse);
+  if (point === undefined || other.operation.method === 'GET' || !mayShareProcess(held, other)) return;
+  if (!stage.search.coverage.isDue(`unrelated ${held.operation.name} ${second.behaviour}`, 1)) return;
+
+  const race = { held, other, point, instance: 0, mayStall: false, attempts: 1 };
+  await stage.disturb(serializabilityCheck(race), point, held, other);
 }
 
 /**
@@ -190,16 +205,17 @@ async function race(
   const { coverage } = stage.search;
   const mayStall = stage.allows('pause') && held.operation.timer === undefined;
 
-  // Two calls of one operation are also raced on the same instance, because they may share an in-memory
-  // variable.
-  const isSameOperation = held.operation.name === other.operation.name;
-  const sharesInstance = isSameOperation && held !== other && coverage.isDue(`shared ${key}`, 1);
-
   for (const point of points) {
     const isInConsumer = point.phase === 'before';
     const attempts = isInConsumer && !commutes ? limits.partitionDraws : 1;
 
-    for (const instance of sharesInstance && !isInConsumer && !point.isUncommitted ? [1, 0] : [1]) {
+    // Two requests are also raced on the same instance, where they may share a variable or a connection.
+    const sharesInstance =
+      !isInConsumer &&
+      mayShareProcess(held, other) &&
+      coverage.isDue(`shared ${key} ${point.service} ${point.label} ${point.visit}`, 1);
+
+    for (const instance of sharesInstance ? [1, 0] : [1]) {
       const race = { held, other, point, instance, mayStall: mayStall && !point.isUncommitted, attempts };
       await stage.disturb(serializabilityCheck(race), point, held, other);
     }
