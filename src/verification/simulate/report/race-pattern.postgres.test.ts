@@ -11,6 +11,12 @@ const insertOnce = (
 const markInRedis = `if (await redis('GET', 'bonus:1')) return 409;
   await query('UPDATE cards SET cents = cents + 10');
   await redis('SETEX', 'bonus:1', 3600, 'paid');`;
+const nextNumber = `await transactionIf(true, async (query) => {
+  await query('SELECT FROM cards');
+  const [{ count }] = await query('SELECT count(*) FROM names');
+  await query('INSERT INTO names VALUES ($1)', count);
+  await query('UPDATE cards SET cents = cents + 1');
+});`;
 const besideCache = addTen('').replace('\n', "await redis('GET', 'rates:1');");
 
 it.each([
@@ -19,6 +25,7 @@ it.each([
   ['a read whose lock has ended', addTen('FOR UPDATE'), /^$/],
   ['a check before an insert', insertOnce(''), /^If the check.*unique constraint.*ON CONFLICT/],
   ['a locking check that finds no row', insertOnce('FOR UPDATE'), /^If the check.*unique constraint/],
+  ['a count before an insert, in a transaction', nextNumber, /^If the check.*one common lock/],
   ['a mark in Redis that guards a table', markInRedis, /^Read and write in one Redis command/],
 ])('fits the remedy to %s', async (_, handler, remedy) => {
   const program = {

@@ -59,7 +59,11 @@ function contendedTablesAt(read: VisitedFaultPoint, violation: CheckViolation): 
   // The other call may have waited for a lock until the hold had ended.
   const alone = violation.kind === 'raced-calls' ? violation.race.serial.otherAlone.points : [];
   const changed = [...duringHold, ...alone].flatMap(tablesChangedAt);
-  return tablesUsedAt(read).filter((table) => changed.includes(table) && !isPlatformTable(table));
+  const isContended = (table: string): boolean => changed.includes(table) && !isPlatformTable(table);
+
+  // The database's account sees through views, but includes what the transaction has used earlier.
+  const named = read.tables.filter(isContended);
+  return named.length > 0 ? named : tablesUsedAt(read).filter(isContended);
 }
 
 function onlyInsertsInto({ added, removed }: TrialObservation, tables: readonly string[]): boolean {
