@@ -17,7 +17,14 @@ const AppointmentMailKind = z.enum([
 ]);
 export type AppointmentMailKind = z.infer<typeof AppointmentMailKind>;
 
-const MailedVisit = z.object({ id: z.int(), revision: z.int(), startsAtMs: z.int(), endsAtMs: z.int() });
+const MailedVisit = z.object({
+  id: z.int(),
+  revision: z.int(),
+  /** That of its calendar entry. In the jobs of 0.9.0 and earlier, it is the revision. */
+  sequence: z.int().optional(),
+  startsAtMs: z.int(),
+  endsAtMs: z.int(),
+});
 export type MailedVisit = z.infer<typeof MailedVisit>;
 
 /** It has the times, because a cancellation is also sent for an appointment erased with its barber. */

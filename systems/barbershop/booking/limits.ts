@@ -53,6 +53,8 @@ export const limits = {
   /** The upcoming time that one household can book online, and one network without verified addresses. */
   bookedHoursMax: 16,
   customerRevisionsMax: 20,
+  /** With less free space, the owner is told that the disk is full. */
+  diskFreeBytesMin: 50 * 2 ** 20,
   waitingPerCustomerMax: 5,
   /** The entries at the head of the waiting list to which free times are offered. */
   waitingServedMax: 500,

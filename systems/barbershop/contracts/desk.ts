@@ -83,7 +83,7 @@ const Placement = z.object({
     .describe('Allows closed and blocked times, but never an overlap.'),
 });
 
-/** A change is refused unless the visit is still as the caller saw it. */
+/** A change is refused unless the visit is still as the caller saw it. A note depends only on the note. */
 const SeenVisit = z.object({
   employee_id: z.int(),
   starts_at: Instant,

@@ -118,6 +118,10 @@ export const refusals = {
     error: 'permission_denied',
     message: 'Only an owner can change a finished visit of an earlier day.',
   },
+  time_locked: {
+    error: 'permission_denied',
+    message: 'Only an owner can enter or move a visit to more than 24 hours ago.',
+  },
   not_allowed: { error: 'permission_denied', message: 'You are not allowed to do that.' },
 
   too_many_holds: {

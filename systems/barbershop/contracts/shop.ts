@@ -56,7 +56,9 @@ export const ShopSettings = z.object({
   books_locked: z
     .boolean()
     .optional()
-    .describe('Only owners change finished visits of earlier days. If absent, it is unchanged.'),
+    .describe(
+      'Only owners change finished visits of earlier days, or backdate one. If absent, it is unchanged.',
+    ),
   rating_mails: z.boolean().optional().describe('On unless set to false. If absent, it is unchanged.'),
 });
 export type ShopSettings = z.infer<typeof ShopSettings>;
@@ -182,6 +184,7 @@ export type Report = z.infer<typeof Report>;
 export const shopOperations = {
   shop: { http: 'GET /shop', output: Shop },
   readiness: { http: 'GET /shop/readiness', auth: 'required', output: Readiness },
+  disk: { http: 'GET /shop/disk', auth: 'required', output: z.object({ is_full: z.boolean() }) },
   saveSettings: {
     http: 'POST /shop',
     input: Resolution.extend({ ...ShopSettings.shape, time_zone: NewWorkingHoursConfig.shape.time_zone }),

@@ -9,7 +9,7 @@ import { vi } from 'vitest';
 export function parseCalendar(text: string) {
   const calendar = new ICAL.Component(ICAL.parse(text));
   return calendar.getAllSubcomponents('vevent').map((component) => {
-    const { uid, sequence, summary, description, location, startDate } = new ICAL.Event(component);
+    const { uid, sequence, summary, description, location, startDate, endDate } = new ICAL.Event(component);
     return {
       uid,
       sequence,
@@ -17,6 +17,7 @@ export function parseCalendar(text: string) {
       description,
       location,
       start: startDate.toJSDate().toISOString(),
+      end: endDate.toJSDate().toISOString(),
       method: calendar.getFirstPropertyValue('method'),
       organizer: component.getFirstPropertyValue('organizer'),
       status: component.getFirstPropertyValue('status'),

@@ -12,8 +12,12 @@ const isPortabilityWarning = (line: string): boolean => /WARN.*(SQLite|PostgreSQ
  * if it has logged a portability warning.
  */
 export class ServedShop {
-  readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-shop-'));
+  readonly folder: string;
   readonly #started: ServiceProcess[] = [];
+
+  constructor(parentFolder = tmpdir()) {
+    this.folder = mkdtempSync(join(parentFolder, 'holdfast-shop-'));
+  }
 
   /** Starts a command on this data folder. */
   async spawn(args: string[], env: Readonly<Record<string, string>> = {}): Promise<ServiceProcess> {

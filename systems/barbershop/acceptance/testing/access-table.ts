@@ -42,7 +42,7 @@ export const routesByAudience = {
     booking: `saveSettings saveService removeService saveHours addBlock removeBlock testMail exportVisits
       undeliveredMails resendMail dismissMail barberMails setBarberMails feedAddress renewFeed revokeFeed
       previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
-      forgetFormerBarber saveFace saveLogo removeLogo orderServices readiness
+      forgetFormerBarber saveFace saveLogo removeLogo orderServices readiness disk
       saveCover removeCover savePortrait removePortrait unremindedImports remindImports
       texts saveTextLimit testText failingCalendars privateCalendars addPrivateCalendar
       refreshPrivateCalendar removePrivateCalendar

@@ -117,6 +117,17 @@ export function lockedBooksAcceptance(shop): void {
     await expect(barber.noShow({ id: `${id}` })).rejects.toThrow('cannot become');
   });
 
+  it('lets only an owner enter or move a visit to more than 24 hours ago', async () => {
+    const barber = await shop.newBarber();
+    const at = (time) => walkIn(barber, shop.at(time, -1), { outside_hours: true });
+    await expect(barber.enter(at('11:00'))).rejects.toThrow('Only an owner');
+
+    const { id } = await barber.enter(at('13:00'));
+    await expect(barber.move({ id, ...at('11:00') })).rejects.toThrow('Only an owner');
+    await shop.owner.move({ id, ...at('11:00') });
+    expect(await shop.owner.enter(at('09:00'))).toMatchObject({ state: 'confirmed' });
+  });
+
   it('stays off once the owner has turned it off', async () => {
     await shop.owner.saveSettings({ ...shopSettings, books_locked: false });
     await shop.owner.saveSettings(shopSettings);

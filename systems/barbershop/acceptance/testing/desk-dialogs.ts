@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 /** `desk` returns the owner's page, the two barbers, and the steps of the calendar's suite. */
 export function deskDialogAcceptance(shop, desk): void {
   overtakenDialogAcceptance(shop, desk);
+  noteDialogAcceptance(shop, desk);
   moveDialogAcceptance(shop, desk);
   blockDialogAcceptance(desk);
 }
@@ -58,6 +59,25 @@ function overtakenDialogAcceptance(shop, desk): void {
     await expect(jun.mark({ id, seen, action: 'cancel' })).rejects.toThrow('Somebody else');
     await expect(jun.cancelSeries({ id, seen })).rejects.toThrow('Somebody else');
     await expect(jun.bookSeries({ id, seen, every_weeks: 1, count: 1 })).rejects.toThrow('Somebody else');
+  });
+}
+
+function noteDialogAcceptance(shop, desk): void {
+  it('saves a note despite a new length, and a move despite a new note', async () => {
+    const { jun, enter, open, entryOf, owner, stored } = desk();
+    const visit = await enter(jun, shop.at('10:00', 36), 'Nia');
+    await open(`/calendar?date=${shop.date(36)}`);
+    await entryOf('Nia').click();
+    await owner.press('Staff note');
+    await owner.page.getByLabel('Notes (only staff see them)').fill('Brings a photo');
+    await jun.amend({ id: visit.id, minutes: 50 });
+    await owner.sees('10:50');
+
+    await owner.press('Save changes');
+    await expect.poll(() => stored(visit)).toMatchObject({ staff_note: 'Brings a photo' });
+
+    const seen = { ...(await stored(visit)), staff_note: '' };
+    await jun.move({ id: visit.id, seen, employee_id: jun.id, starts_at: shop.at('12:00', 36) });
   });
 }
 

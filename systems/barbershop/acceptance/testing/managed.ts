@@ -2,6 +2,8 @@ import { afterAll, beforeAll, beforeEach, describe, vi } from 'vitest';
 import { startManagedShop } from '../../testing/managed-shop.ts';
 import { migratedDatabasesOn } from '../../testing/migrated-databases.ts';
 import { booksAcceptance, chairAcceptance, lockedBooksAcceptance } from './books.ts';
+import { delayedMailAcceptance } from './delayed-mails.ts';
+import { deskWaitingAcceptance } from './desk-waiting.ts';
 import { faceAcceptance, languageAcceptance } from './face.ts';
 import { guestAcceptance, parkedVisitAcceptance, waitingListAcceptance } from './guest.ts';
 import { lostPhoneAcceptance } from './lost-phone.ts';
@@ -41,6 +43,7 @@ const suitesByPart = {
     guestAcceptance,
     waitingListAcceptance,
     parkedVisitAcceptance,
+    deskWaitingAcceptance,
     accessAcceptance,
     overlapAcceptance,
     changeAcceptance,
@@ -73,6 +76,7 @@ const suitesByPart = {
     mailAcceptance,
     failedAddressAcceptance,
     quietChangeAcceptance,
+    delayedMailAcceptance,
     houseRuleAcceptance,
     textAcceptance,
     textChoiceAcceptance,

@@ -148,7 +148,7 @@ function openShop(shop): void {
     await shop.owner.ask('POST', `/booking/barbers/${stranger.id}/hours`, { hours });
 
     const known = await barber.enter(walkIn(barber, shop.at('09:00')));
-    const typed = await stranger.enter(walkIn(stranger, shop.at('09:00', -1), { outside_hours: true }));
+    const typed = await stranger.enter(walkIn(stranger, shop.at('09:00', 0), { outside_hours: true }));
     const preview = await barber.previewMerge({ id: known.customer_id, other_id: typed.customer_id });
 
     expect(preview.uninvited_barbers).toEqual([expect.stringContaining('Strange')]);

@@ -212,11 +212,13 @@ function unmailedChanges(shop): void {
     ['US', /2:30\sPM$/],
     ['MX', /2:30\sPM$/],
     ['FR', /14:30$/],
-  ])('writes the time for a customer whom the desk entered as is usual in %s', async (country, subject) => {
+  ])('writes the time for a barber and a desk customer as is usual in %s', async (country, subject) => {
     await shop.owner.saveSettings({ ...shopSettings, country });
     const barber = await shop.newBarber();
     const customer = { name: 'Cy', email: `cy-${country.toLowerCase()}@example.com` };
-    await barber.enter(walkIn(barber, shop.at('14:30'), { customer }));
+    await verify(shop, barber, `barber-${customer.email}`);
+    await shop.owner.enter(walkIn(barber, shop.at('14:30'), { customer }));
+    expect((await shop.mail.next(`barber-${customer.email}`, 'New booking')).subject).toMatch(subject);
     expect((await shop.mail.next(customer.email, 'Booked')).subject).toMatch(subject);
   });
 }

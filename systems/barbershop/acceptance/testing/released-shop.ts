@@ -10,7 +10,7 @@ import { accountOf, inProcessShopEnv, password, visitorAt } from '../../testing/
 import { ServedShop } from '../../testing/served-shop.ts';
 import { transferAt } from '../../testing/transfer/steps.ts';
 
-export const managedReleases = ['0.5.0', '0.6.0', '0.7.0', '0.8.0'];
+export const managedReleases = ['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'];
 export const fixtureOf = (release) => `${import.meta.dirname}/../../testdata/${release}`;
 const rowsOf = (text) => parse(text, { bom: true, columns: true });
 
@@ -46,6 +46,11 @@ export async function expectManagedShopToCarryOn(release, engine, load) {
   if (release === '0.6.0') await hideImportedNotes(transferAt(gateway, owner.headers));
   if (released.merged !== undefined) await expectSameMerges(gateway, owner, released);
   if (released.desk !== undefined) await expectSameDesk(owner, released);
+  if (released.sequences !== undefined) {
+    const feed = await (await guest.feed({ token: released.links.feed })).text();
+    expect(feed.match(/^(UID|SEQUENCE):.*/gm)).toEqual(released.sequences);
+    expect((await mail.next('rita@example.com', 'Moved')).subject).toContain('10:00');
+  }
   await mail.next('una@example.com', 'Booked');
   await mail.next('new@example.com', 'Join the team');
   await useLinks(guest, mail, released.links);

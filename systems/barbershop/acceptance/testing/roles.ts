@@ -153,7 +153,7 @@ function lockedBooks(shop): void {
   it('admits exactly the listed roles to a finished visit of an earlier day', async () => {
     const barber = await shop.newBarber();
     const callers = { barber, owner: shop.owner };
-    const { id } = await barber.enter(walkIn(barber, shop.at('10:00', -2), { outside_hours: true }));
+    const { id } = await shop.owner.enter(walkIn(barber, shop.at('10:00', -2), { outside_hours: true }));
     await barber.mark({ id, action: 'complete' });
     const later = walkIn(barber, shop.at('10:20', -2), { outside_hours: true });
     const input = { ...later, id, price: 5, action: 'undo', staff_note: '', every_weeks: 1, count: 1 };

@@ -15,8 +15,13 @@ export function checkVisitAsSeen(visit: Appointment, seen: SeenVisit | undefined
     visit.startsAtMs === Date.parse(seen.starts_at) &&
     visit.endsAtMs === Date.parse(seen.ends_at) &&
     visit.price === seen.price &&
-    (seen.services === undefined || idsTextOf(servicesOf(visit)) === idsTextOf(seen.services)) &&
-    (seen.staff_note === undefined || visit.staffNote === seen.staff_note);
+    (seen.services === undefined || idsTextOf(servicesOf(visit)) === idsTextOf(seen.services));
+  return isAsSeen ? undefined : new Refusal('visit_changed');
+}
+
+/** A staff note conflicts only with another note. */
+export function checkNoteAsSeen(visit: Appointment, seen: SeenVisit | undefined): Refusal | undefined {
+  const isAsSeen = seen?.staff_note === undefined || visit.staffNote === seen.staff_note;
   return isAsSeen ? undefined : new Refusal('visit_changed');
 }
 

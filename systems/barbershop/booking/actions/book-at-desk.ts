@@ -17,10 +17,12 @@ import { isUserPendingDeletion } from '../store/deletions.ts';
 import { spendMailboxQuota } from './admission.ts';
 import { takeChairTime } from './amend.ts';
 import { placeOrder } from './availability.ts';
+import { requireUnlockedTime } from './books.ts';
 import { enqueueBarberMail } from './changes.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
 import type { DeskAccess } from './desk-access.ts';
 import { applyTransition } from './lifecycle.ts';
+import { endWaitFor } from './waiting-list.ts';
 
 /** Finds or adds the customer for whom staff book, and returns their id. */
 export async function admitAtDesk(
@@ -52,6 +54,7 @@ export async function placeAtDesk(
 ): Promise<Placement> {
   if (!access.covers(wanted.employee_id)) throw permissionDeniedError();
   const startsAtMs = Date.parse(wanted.starts_at);
+  await requireUnlockedTime(tx, startsAtMs, context);
   if (!wanted.outside_hours && startsAtMs < nowMsOf(context) - dayMs) throw refusalError('long_ago');
 
   const nowMs = nowMsOf(context);
@@ -69,6 +72,7 @@ export async function confirmAtDesk(
   context: BookingContext,
   tellsCustomer = true,
 ): Promise<Appointment> {
+  await endWaitFor(tx, appointment);
   await enqueueBarberMail(tx, appointment, 'booked', context);
   return applyTransition(tx, appointment, { ...appointmentTransitions.confirm, tellsCustomer }, context);
 }

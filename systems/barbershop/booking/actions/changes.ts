@@ -4,7 +4,7 @@ import {
   upcomingAppointmentStates,
 } from '../../contracts/states.ts';
 import { AppointmentChanged, AppointmentErased } from '../../events.ts';
-import { type Appointment, isHold } from '../core/appointment.ts';
+import { type Appointment, calendarSequenceOf, isHold } from '../core/appointment.ts';
 import type { AppointmentTransition } from '../core/transitions.ts';
 import {
   type AppointmentMail,
@@ -22,12 +22,19 @@ import type { BookingTransaction } from '../store/database.ts';
 import { isAnybodyWaiting } from '../store/waiting.ts';
 import type { ChangeContext } from './context.ts';
 
+const placeFields = ['employeeId', 'startsAtMs', 'endsAtMs'] as const;
+
 export async function updateAppointment(
   tx: BookingTransaction,
-  { id }: Appointment,
+  before: Appointment,
   values: Partial<Appointment>,
 ): Promise<Appointment> {
-  const updated = await writeAppointment(tx, id, values);
+  const after = { ...before, ...values };
+  const hasOtherPlace = placeFields.some((field) => after[field] !== before[field]);
+  const isQuiet = hasOtherPlace && after.revision === before.revision;
+
+  const counted = isQuiet ? { ...values, quietRevisions: before.quietRevisions + 1 } : values;
+  const updated = await writeAppointment(tx, before.id, counted);
   if (!isHold(updated)) await tx.publish(AppointmentChanged, eventPayloadOf(updated));
   return updated;
 }
@@ -53,21 +60,14 @@ export async function setAppointmentState(
 
 export async function enqueueMail(
   tx: BookingTransaction,
-  { id, revision, customerId, startsAtMs, endsAtMs }: Appointment,
+  appointment: Appointment,
   kind: AppointmentMailKind,
   details: Pick<AppointmentMail, 'series' | 'keepsStart'> = {},
 ): Promise<void> {
+  const { customerId } = appointment;
   const customer = await findCustomer(tx, customerId);
   if (customer?.email)
-    await tx.enqueue(AppointmentMailJob, {
-      kind,
-      id,
-      revision,
-      customerId,
-      startsAtMs,
-      endsAtMs,
-      ...details,
-    });
+    await tx.enqueue(AppointmentMailJob, { ...mailedVisitOf(appointment), kind, customerId, ...details });
 }
 
 /** Tells the customer of a new time or new terms. */
@@ -80,11 +80,12 @@ export function enqueueChangeMail(
   return enqueueMail(tx, after, 'moved', { keepsStart: after.startsAtMs === before.startsAtMs });
 }
 
-export const mailedVisitOf = ({ id, revision, startsAtMs, endsAtMs }: Appointment): MailedVisit => ({
-  id,
-  revision,
-  startsAtMs,
-  endsAtMs,
+export const mailedVisitOf = (appointment: Appointment): MailedVisit => ({
+  id: appointment.id,
+  revision: appointment.revision,
+  sequence: calendarSequenceOf(appointment),
+  startsAtMs: appointment.startsAtMs,
+  endsAtMs: appointment.endsAtMs,
 });
 
 /** Tells each customer the present state of these bookings in one mail, however many are theirs. */

@@ -24,13 +24,18 @@ import { type ChangeContext, nowMsOf } from './context.ts';
 import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
 
+interface MoveAnnouncement extends Announcement {
+  /** False for a move by the desk about which the customer would get no mail now. */
+  readonly isReachable?: boolean;
+}
+
 /** One row changes and keeps its state, so a customer never has both times or neither. */
 export async function moveAppointment(
   tx: BookingTransaction,
   appointment: Appointment,
   to: Placement,
   context: ChangeContext,
-  { tellsCustomer = true }: Announcement = {},
+  { tellsCustomer = true, isReachable = true }: MoveAnnouncement = {},
 ): Promise<void> {
   const { host } = context;
   if (to.startsAtMs === appointment.startsAtMs && to.employeeId === appointment.employeeId) return;
@@ -44,7 +49,7 @@ export async function moveAppointment(
     currency: to.currency,
     cleanupMs: to.cleanupMs,
     servicesJson: to.servicesJson,
-    revision: appointment.revision + 1,
+    revision: appointment.revision + (tellsCustomer ? 1 : 0),
   });
   await cancelReminder(tx, moved);
   if (moved.state === 'confirmed') await scheduleAppointmentReminder(tx, moved, host.clock);
@@ -58,7 +63,7 @@ export async function moveAppointment(
   await enqueueBarberMail(tx, moved, hasNewBarber ? 'booked' : 'changed', context);
 
   // A visit that moves without a mail may only be parked.
-  if (tellsCustomer) await wakeWaitingList(tx);
+  if (tellsCustomer && isReachable) await wakeWaitingList(tx);
   else await pauseWaitingList(tx);
 }
 

@@ -20,8 +20,10 @@ export interface Appointment extends AppointmentSlot {
   /** The customer can read it. */
   readonly note: string;
   readonly staffNote: string;
-  /** Counts the changes of its time and state. */
+  /** Counts the changes of its state, and those that the customer is told of. Each drops the unsent mails. */
   readonly revision: number;
+  /** Counts the other changes of its time, length or barber. */
+  readonly quietRevisions: number;
   /** The secret of the link in its mails. */
   readonly token: string | null;
   /** Set while the customer has yet to accept it. Such a hold occupies its time, and publishes no event. */
@@ -47,6 +49,10 @@ export interface Appointment extends AppointmentSlot {
 
 export const servicesOf = ({ servicesJson }: Pick<Appointment, 'servicesJson'>): Visit['services'] =>
   JSON.parse(servicesJson);
+
+/** The SEQUENCE of its calendar entry, which must rise with each change of the time (RFC 5545, 3.8.7.4). */
+export const calendarSequenceOf = ({ revision, quietRevisions }: Appointment): number =>
+  revision + quietRevisions;
 
 /** A hold occupies its time, but is no booking until its customer accepts it. */
 export const isHold = <Held extends Pick<Appointment, 'heldUntilMs'>>(

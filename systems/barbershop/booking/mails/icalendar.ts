@@ -5,6 +5,7 @@ import type { Appointment } from '../core/appointment.ts';
 import { readShopUid } from '../store/shop.ts';
 
 interface CalendarEntry extends Pick<Appointment, 'id' | 'revision' | 'startsAtMs' | 'endsAtMs'> {
+  readonly sequence?: number | undefined;
   readonly summary: string;
   readonly description: string;
   readonly status: 'TENTATIVE' | 'CONFIRMED' | 'CANCELLED';
@@ -31,7 +32,7 @@ export async function calendarFile(
 
   const events = entries.map((entry) => ({
     id: `${entry.id}-${uid}`,
-    sequence: entry.revision,
+    sequence: entry.sequence ?? entry.revision,
     stamp: new Date(nowMsOf(context)),
     start: new Date(entry.startsAtMs),
     end: new Date(entry.endsAtMs),

@@ -1,8 +1,10 @@
 import { type Composition, MailOutbox } from '../../mail/outbox.ts';
 import { mailDeliveryOf } from '../../mail/settings.ts';
+import { mailedVisitOf } from '../actions/changes.ts';
 import type { BookingContext } from '../actions/context.ts';
 import { fetchRoster } from '../actions/roster.ts';
 import type { AppointmentMail, BarberMail, MailedVisit } from '../jobs.ts';
+import { findAppointment } from '../store/appointments.ts';
 import { composeSeriesMail } from './series.ts';
 import { composeBarberMail } from './to-barbers.ts';
 import { composeAppointmentMail, composeWaitingMail } from './to-customers.ts';
@@ -16,13 +18,11 @@ export type MailRequest =
 export const outboxOf = (context: BookingContext): MailOutbox<MailRequest> =>
   new MailOutbox('booking_failed_mails', context, (request, jobId) => compose(request, jobId, context));
 
-async function compose(
-  { type, payload }: MailRequest,
-  jobId: string,
-  context: BookingContext,
-): Promise<Composition> {
+async function compose(request: MailRequest, jobId: string, context: BookingContext): Promise<Composition> {
   const roster = await fetchRoster(context);
   if (mailDeliveryOf(context.config, roster.is_demo) === 'off') return 'late';
+
+  const { type, payload } = await withCurrentTimes(request, context);
   if (type === 'waiting') return composeWaitingMail(payload.id, context);
 
   const composeOne = (visit?: MailedVisit): Promise<Composition> =>
@@ -31,4 +31,18 @@ async function compose(
       : composeAppointmentMail(jobId, { ...payload, ...visit }, roster, context);
   const { kind, series } = payload;
   return series === undefined ? composeOne() : composeSeriesMail({ kind, series }, composeOne, context);
+}
+
+/** A change without a mail leaves a customer's waiting mail in force, which then gives the new times. */
+async function withCurrentTimes(request: MailRequest, { database }: BookingContext): Promise<MailRequest> {
+  if (request.type !== 'appointment') return request;
+
+  async function current<Visit extends MailedVisit>(visit: Visit): Promise<Visit> {
+    const stored = await findAppointment(database, visit.id);
+    return stored?.revision === visit.revision ? { ...visit, ...mailedVisitOf(stored) } : visit;
+  }
+
+  const { payload } = request;
+  const series = payload.series && (await Promise.all(payload.series.map(current)));
+  return { type: 'appointment', payload: { ...(await current(payload)), series } };
 }

@@ -13,7 +13,7 @@ import { findAppointment } from '../store/appointments.ts';
 import { wantsMails } from '../store/barbers.ts';
 import { findCustomer } from '../store/customers.ts';
 import { readLetterhead } from '../store/shop.ts';
-import { whenText } from './wordings.ts';
+import { clockLocaleOf, whenText } from './wordings.ts';
 
 const subjects: Readonly<Record<BarberMail['kind'], string>> = {
   requested: translatable('New request to confirm'),
@@ -49,6 +49,7 @@ export async function composeBarberMail(
   const customer = await findCustomer(database, appointment.customerId);
   const shop = await readLetterhead(database);
   const messages = await loadMessages(barber.language, shop.settings);
+  messages.clockLocale = clockLocaleOf(null, messages, shop.settings.country);
   const { t } = messages;
   const when = whenText(mail.startsAtMs, shop.settings.time_zone, messages);
   const customerName = customer?.name ?? t('Deleted customer');

@@ -50,6 +50,7 @@ export const authorize = {
   saveTextLimit: isOwner,
   testText: isOwner,
   readiness: isOwner,
+  disk: isOwner,
   saveSettings: isOwner,
   saveFace: isOwner,
   saveLogo: isOwner,

@@ -22,6 +22,7 @@ const columnOfField = {
   note: 'note',
   staffNote: 'staff_note',
   revision: 'revision',
+  quietRevisions: 'quiet_revisions',
   token: 'token',
   heldUntilMs: 'held_until_ms',
   stars: 'stars',

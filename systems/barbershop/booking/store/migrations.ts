@@ -219,4 +219,5 @@ export const migrations: Migrations<BookingTables> = [
       PRIMARY KEY (calendar_id, ends_at_ms, starts_at_ms)
     )`,
   ],
+  ['ALTER TABLE appointments ADD COLUMN quiet_revisions INTEGER NOT NULL DEFAULT 0'],
 ];

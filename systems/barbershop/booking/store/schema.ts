@@ -22,6 +22,7 @@ export interface BookingTables {
     note: Generated<string>;
     staff_note: Generated<string>;
     revision: Generated<number>;
+    quiet_revisions: Generated<number>;
     token: string | null;
     held_until_ms: number | null;
     /** A digest of the network address of a guest who has not confirmed yet. */

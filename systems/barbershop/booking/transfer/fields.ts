@@ -5,6 +5,7 @@ type LocalField =
   | 'id'
   | 'transactionId'
   | 'revision'
+  | 'quietRevisions'
   | 'token'
   | 'heldUntilMs'
   | 'heldBy'

@@ -129,18 +129,20 @@ function Views({
 
   return (
     <>
-      <VisitList
-        title={t('Their barber has left: move or cancel')}
-        visits={calendar.without_barber}
-        select={select}
-      />
-      <VisitList
-        title={t('Our mail did not reach them')}
-        visits={calendar.unmailed_holds}
-        select={select}
-      />
-      <VisitList title={t('To confirm')} visits={calendar.requests} select={select} />
-      <h2>{isWeek ? t('Week of {day}', { day: dayText(calendar.from) }) : dayText(calendar.from)}</h2>
+      <div className="day-line">
+        <h2>{isWeek ? t('Week of {day}', { day: dayText(calendar.from) }) : dayText(calendar.from)}</h2>
+        <VisitList
+          title={t('Their barber has left: move or cancel')}
+          visits={calendar.without_barber}
+          select={select}
+        />
+        <VisitList
+          title={t('Our mail did not reach them')}
+          visits={calendar.unmailed_holds}
+          select={select}
+        />
+        <VisitList title={t('To confirm')} visits={calendar.requests} select={select} />
+      </div>
       {isWeek && shown.barbers.length > 1 ? (
         <WeekView calendar={shown} select={select} />
       ) : (

@@ -3,6 +3,7 @@ import { richText, t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
 import { useStore } from '../foundation/store.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
+import { bookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { useShop, useShopState } from '../shop/shop.tsx';
 import { reloadUndeliveredMails, undeliveredMailStore } from './undelivered-mails.tsx';
@@ -49,6 +50,7 @@ export function OwnerWarnings() {
   const shop = useShopState().value;
   const { length: mailCount } = useStore(undeliveredMailStore);
   useAsyncValue(reloadUndeliveredMails, limits.appointmentsRefreshMs);
+  const isDiskFull = useAsyncValue(bookingApi.disk, limits.appointmentsRefreshMs).value?.is_full;
   if (shop === undefined) return null;
 
   const warnings = [
@@ -60,10 +62,20 @@ export function OwnerWarnings() {
       !isLocal(location.origin) &&
       t('Your links lead to {url}, which customers cannot reach.', { url: shop.public_url }),
   ].filter(Boolean);
-  if (warnings.length === 0) return null;
+  if (warnings.length === 0 && !isDiskFull) return null;
   return (
     <aside className="warnings" aria-label={t('Warnings')}>
-      {warnings.join(' ')} <Link to="/shop/access">{mailCount > 0 ? t('See why') : t('Change this')}</Link>
+      {isDiskFull && (
+        <b>
+          {t(
+            'The server’s disk is full or nearly full. Free some space, or bookings cannot be saved.',
+          )}{' '}
+        </b>
+      )}
+      {warnings.join(' ')}{' '}
+      {warnings.length > 0 && (
+        <Link to="/shop/access">{mailCount > 0 ? t('See why') : t('Change this')}</Link>
+      )}
     </aside>
   );
 }

@@ -4,7 +4,7 @@ import { type AuthenticatedCaller, mayGrantAccess } from '../../../tokens.ts';
 import { fillAccountNames } from '../../actions/accounts.ts';
 import { type BookingContext, type BookingHandlers, nowMsOf } from '../../actions/context.ts';
 import { fetchMode, fetchRoster } from '../../actions/roster.ts';
-import { serviceNamesOf } from '../../core/appointment.ts';
+import { calendarSequenceOf, serviceNamesOf } from '../../core/appointment.ts';
 import { calendarFile } from '../../mails/icalendar.ts';
 import { appointmentsInFeed } from '../../store/appointments.ts';
 import { deleteFeed, findFeedByToken, findFeedOf, storeFeed } from '../../store/barbers.ts';
@@ -47,6 +47,7 @@ export const feedHandlers = {
 
     const entries = appointments.map((each) => ({
       ...each,
+      sequence: calendarSequenceOf(each),
       summary: `${customers.get(each.customerId)?.name ?? 'A customer'}: ${serviceNamesOf(each)}`,
       description: each.note,
       status: each.state === 'requested' ? ('TENTATIVE' as const) : ('CONFIRMED' as const),

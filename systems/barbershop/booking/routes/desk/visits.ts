@@ -1,18 +1,21 @@
 import { userLockKey } from '../../../deletion/wire.ts';
 import { enforce } from '../../../responses.ts';
 import { amendAppointment } from '../../actions/amend.ts';
+import { checkNoteAsSeen } from '../../actions/as-seen.ts';
 import { requestKeyOf } from '../../actions/book.ts';
 import { admitAtDesk, confirmAtDesk, placeAtDesk } from '../../actions/book-at-desk.ts';
-import type { BookingHandlers } from '../../actions/context.ts';
+import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
 import { DeskAccess, requireCovered } from '../../actions/desk-access.ts';
 import { markAppointment } from '../../actions/mark.ts';
 import { moveAppointment } from '../../actions/move.ts';
 import { newOrder, orderToMove, orderToReschedule } from '../../core/orders.ts';
 import { checkExpectedTerms } from '../../core/quotes.ts';
 import { checkMovable } from '../../core/transitions.ts';
+import { readMailReach } from '../../mails/reach.ts';
 import { addAppointment, writeAppointment } from '../../store/appointment-writes.ts';
 import { findByRequestKey } from '../../store/appointments.ts';
 import { readCatalog } from '../../store/catalog.ts';
+import { findCustomer } from '../../store/customers.ts';
 import { visitForStaff } from '../../views.ts';
 
 /** The bookings that staff enter and change. */
@@ -40,6 +43,8 @@ export const deskVisitHandlers = {
 
   async move(input, context) {
     const access = await DeskAccess.of(context);
+    const getsMail = await readMailReach(access.roster, context);
+
     await context.guard.write([userLockKey(input.employee_id)], async (tx) => {
       const appointment = await requireCovered(tx, input, access, context);
       enforce(checkMovable(appointment));
@@ -48,7 +53,15 @@ export const deskVisitHandlers = {
       const order = enforce(orderOf(await readCatalog(tx, access.roster), appointment, input.employee_id));
       const placement = await placeAtDesk(tx, order, input, access, context);
       enforce(checkExpectedTerms(placement, input.barber_terms));
-      await moveAppointment(tx, appointment, placement, context, { tellsCustomer: input.tell_customer });
+
+      // No mail is sent about a time that is over.
+      const customer = await findCustomer(tx, appointment.customerId);
+      const isReachable =
+        customer !== undefined && getsMail(customer) && placement.endsAtMs > nowMsOf(context);
+      await moveAppointment(tx, appointment, placement, context, {
+        tellsCustomer: input.tell_customer,
+        isReachable,
+      });
     });
   },
 
@@ -71,7 +84,8 @@ export const deskVisitHandlers = {
   async saveStaffNote({ id, seen, staff_note: staffNote }, context) {
     const access = await DeskAccess.of(context);
     await context.guard.write([], async (tx) => {
-      await requireCovered(tx, { id, seen }, access, context);
+      const appointment = await requireCovered(tx, { id }, access, context);
+      enforce(checkNoteAsSeen(appointment, seen));
       await writeAppointment(tx, id, { staffNote });
     });
   },

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Middleware, MiddlewareContext } from 'holdfast/api';
 import { isSqlite } from '../../../dialect.ts';
@@ -36,6 +36,14 @@ export const readinessHandlers = {
       is_backup_recent: backupAtMs !== undefined && nowMsOf(context) - backupAtMs < limits.backupAgeMsMax,
       needs_database_dump: !isSqlite(database),
     };
+  },
+
+  async disk(_, { env }) {
+    const dataFolder = env.variables.HOLDFAST_DATA_FOLDER;
+    if (dataFolder === undefined) return { is_full: false };
+
+    const { bavail: freeBlocks, bsize: blockBytes } = await statfs(dataFolder);
+    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin };
   },
 } satisfies Partial<BookingHandlers>;
 

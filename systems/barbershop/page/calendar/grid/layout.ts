@@ -7,8 +7,6 @@ import { formatInShop, nameText, plusDays } from '../../shop/shop-format.ts';
 import { inShop } from '../../shop/shop-time.ts';
 
 export const cellMinutes = 30;
-/** A shorter entry has no room for a line of text. It is drawn as a tag above its neighbours. */
-export const entryMinutesMin = 10;
 const dayMinutes = 1_440;
 const remPerMinute = 3.5 / cellMinutes;
 /** An entry's line height and its space above the first line, as in the style sheet. */

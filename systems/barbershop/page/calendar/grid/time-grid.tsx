@@ -1,7 +1,7 @@
 import { type CSSProperties, type MouseEvent, useEffect, useRef } from 'react';
 import type { Visit } from '../../../contracts/visits.ts';
 import { EmptyStateNotice } from '../../controls/notice.tsx';
-import { minutesOf, overlap, type Period, periodFrom } from '../../desk/periods.ts';
+import { overlap, type Period, periodFrom } from '../../desk/periods.ts';
 import { useNow } from '../../desk/use-now.ts';
 import { t } from '../../foundation/language.ts';
 import { clockText, dayText } from '../../shop/shop-format.ts';
@@ -11,7 +11,8 @@ import type { CalendarViewProps } from '../selection.ts';
 import { DropDialog } from './drop-dialog.tsx';
 import { canMove, canResize } from './drops.ts';
 import { DragGhost } from './ghost.tsx';
-import { cellMinutes, entryMinutesMin, type GridColumn, type GridLayout, layOut } from './layout.ts';
+import { cellMinutes, type GridColumn, type GridLayout, layOut } from './layout.ts';
+import { placeTags } from './tags.ts';
 import { type Dragging, useDragging } from './use-dragging.ts';
 import { useGridView } from './use-grid-view.ts';
 
@@ -127,9 +128,10 @@ function Column({ column, layout, select, dragging, now, isWeek }: ColumnProps) 
     ends_at: column.timestampAt(layout.toMinute),
   };
   const present = { starts_at: now, ends_at: now };
+  const tags = placeTags([...visits, ...column.blocks]);
   const placeEntry = (period: Period): CSSProperties => ({
     ...layout.place(column, period),
-    ...(minutesOf(period) < entryMinutesMin && { left: '55%', zIndex: 1 }),
+    ...tags.get(period),
   });
 
   return (
