@@ -7,8 +7,9 @@ import { parseCalendar } from '../testing/mail-server.ts';
 import { password, shopSettings } from '../testing/managed-shop.ts';
 import { personAt } from '../testing/person.ts';
 import { cut, smallShopOn } from '../testing/small-shop.ts';
-import { book, walkIn } from '../testing/steps.ts';
+import { walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
+import { calendarLayoutAcceptance } from './testing/calendar-layout.ts';
 import { deskDialogAcceptance } from './testing/desk-dialogs.ts';
 
 const shop = smallShopOn();
@@ -147,6 +148,7 @@ it('refuses a drop after another desk has changed the visit during the drag', as
 
 const desk = () => ({ owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses });
 deskDialogAcceptance(shop, desk);
+calendarLayoutAcceptance(shop, desk);
 
 it('keeps the hours in place when a short or an early visit arrives, and snaps a drop to it', async () => {
   await enter(jun, shop.at('12:00', 21), 'Uma');
@@ -163,46 +165,6 @@ it('keeps the hours in place when a short or an early visit arrives, and snaps a
   await drag(entryOf('Uma'), { minutes: -104 });
   await owner.sees('10:13 – 10:43');
   await owner.press('Go back');
-});
-
-it.each([
-  [1280, 37],
-  [375, 38],
-])('keeps the calendar in place when a request arrives, at %i pixels', async (width, days) => {
-  const size = owner.page.viewportSize();
-  await owner.page.setViewportSize({ ...size, width });
-  await shop.owner.saveSettings({ ...shopSettings, time_zone, auto_confirm: false });
-  onTestFinished(async () => {
-    await owner.page.setViewportSize(size);
-    await shop.owner.saveSettings({ ...shopSettings, time_zone });
-  });
-  await enter(jun, shop.at('10:00', days), 'Xia');
-  await open(`/calendar?date=${shop.date(days)}`);
-  const before = await entryOf('Xia').boundingBox();
-
-  const request = await book(shop, max, '12:00', `asks${width}@example.com`, {
-    starts_at: shop.at('12:00', days),
-  });
-  await owner.sees('To confirm');
-  expect(await entryOf('Xia').boundingBox()).toEqual(before);
-  await shop.guest.withdraw(request);
-});
-
-it('opens each of several visits of five minutes in a row', async () => {
-  const names = ['Yan', 'Zoe', 'Abe'];
-  for (const [index, time] of ['10:00', '10:05', '10:10'].entries()) {
-    const { id } = await enter(jun, shop.at(time, 39), names[index]);
-    await jun.amend({ id, minutes: 5 });
-  }
-  await enter(jun, shop.at('10:15', 39), 'Bea');
-  await open(`/calendar?date=${shop.date(39)}`);
-
-  for (const name of [...names, 'Bea']) {
-    await entryOf(name).click();
-    await owner.page.getByRole('dialog').getByText(name).first().waitFor();
-    await owner.page.keyboard.press('Escape');
-    await dialogCloses();
-  }
 });
 
 it('scrolls by a swipe, and drags a visit and its grip after a long press', async () => {

@@ -38,11 +38,7 @@ function violationEvidenceOf(
   const harm = describeHarm(verdict, comparison);
   const linesOf = resultListerOf(verdict, comparison);
 
-  const textOf = (observation: TrialObservation): string =>
-    linesOf(observation, observation)
-      .map(({ text }) => text)
-      .sort()
-      .join();
+  const textOf = (observation: TrialObservation): string => sortedTextOf(linesOf(observation, observation));
   const allowed = listBaselines(violation.baselines);
   const texts = [found, ...allowed.map(({ trial }) => trial)].map(textOf);
   const others = allowed.filter(({ trial }, index) => texts.indexOf(textOf(trial)) > index);
@@ -95,6 +91,12 @@ function violationEvidenceOf(
     story: found.story,
   };
 }
+
+const sortedTextOf = (lines: readonly ReportDiffLine[]): string =>
+  lines
+    .map(({ text }) => text)
+    .sort()
+    .join();
 
 const excusedDifferencesOf = ({ subject, excused }: Verdict): ExcusedDifference[] =>
   excused.map(({ covered, excuse: { evidence } }) =>
