@@ -208,6 +208,7 @@ async function changeFace({ owner, employee_id: id, service_ids }: Day): Promise
   await owner.saveFace({ title: 'Shop', colour: '#7a1f2b', privacy: '', imprint: '' });
   await owner.legalTexts();
   await owner.readiness();
+  await owner.disk();
   await owner.orderServices({ ids: service_ids });
 
   const picture = { file: new Blob(['RIFF0000WEBP'], { type: 'image/webp' }) };
