@@ -50,7 +50,7 @@ function canServe({ store, hasSlowDisk }: SimulatedCausalReplica, kind: string, 
 
   if (store === undefined) return true;
   if (!store.isReady) return false;
-  const { state, isPublishing } = store.replica.ledger;
+  const { state, isInstalling } = store.replica.ledger;
   const dots = decodeToken(token, 0);
-  return dots !== 'unknown' && state.coversAll(dots) && (kind === 'get' || !isPublishing);
+  return dots !== 'unknown' && state.coversAll(dots) && (kind === 'get' || !isInstalling);
 }

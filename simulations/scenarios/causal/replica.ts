@@ -98,8 +98,9 @@ export class SimulatedCausalReplica {
 
   /** Whether this replica is connected to the other's running process. */
   hasHeardFrom(other: SimulatedCausalReplica): boolean {
-    const peer = this.store?.replica.exchange.peer(other.address);
-    return peer?.isUp === true && peer.greeting !== undefined && peer.greeting.origin === other.#origin;
+    const peer = this.store?.replica.parts.peers.get(other.address);
+    const greeting = peer?.handshake.greeting;
+    return peer?.connection.isUp === true && greeting !== undefined && greeting.origin === other.#origin;
   }
 
   moveToAnotherPort(): void {
@@ -172,7 +173,12 @@ export class SimulatedCausalReplica {
             const { origin, sequence, dependencies } = record;
             checker.applying(name, { origin, sequence, dependencies, content: contentOf(record) }, state);
           },
-          collected: (tombstone) => onCollected(tombstone, this.#memberAddresses),
+          collected: (tombstone) => {
+            // A start can collect a recovered delete before the writes are reported below.
+            if (this.#store === undefined) onWrite(tombstone, this);
+            onCollected(tombstone, this.#memberAddresses);
+          },
+          stepped: (replica) => replica.assertInvariants(),
         },
       },
       (opened) => {

@@ -5,10 +5,10 @@ import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf } from './testi
 /** Runs until the replica hears from every peer again, and returns the time of each contact by address. */
 function contactsOf(cluster: CausalStoreTestCluster, name: string): Map<string, number> {
   const contacts = new Map<string, number>();
-  const { exchange } = cluster.store(name).replica;
+  const { peers } = cluster.store(name).replica.parts;
   cluster.until(() => {
-    for (const { address, silentSinceMs } of exchange.peers) {
-      if (silentSinceMs === undefined && !contacts.has(address)) contacts.set(address, cluster.nowMs);
+    for (const { address, connection } of peers) {
+      if (connection.state === 'live' && !contacts.has(address)) contacts.set(address, cluster.nowMs);
     }
     return contacts.size === cluster.names.length - 1;
   }, 'contact');

@@ -1,5 +1,5 @@
 import type { MessageDescription } from '../../foundation/host/index.ts';
-import { decodeReplicationBatch, replicaMessageKinds } from './messages.ts';
+import { decodeBatch, replicaMessageKinds } from './messages.ts';
 import { decodeCausalRecord } from './wire.ts';
 
 /** Puts a message between replicas into words, for the replays of the front page. */
@@ -21,7 +21,7 @@ export function describeReplicaMessage(kind: number, payload: Uint8Array): Messa
 }
 
 function describeRecords(payload: Uint8Array): MessageDescription {
-  const { records } = decodeReplicationBatch(payload);
+  const { records } = decodeBatch(payload);
   const count = records.filter((bytes) => decodeCausalRecord(bytes).record.kind === 'write').length;
   if (count === 0) return { label: 'progress', text: 'reports its progress to {to}', isRoutine: true };
 

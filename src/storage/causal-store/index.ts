@@ -1,13 +1,12 @@
+export { compareVersions, type StoreRecord, versionOf, type Write } from './core/data/record.ts';
+export type { Page } from './core/data/sorted-keys.ts';
+export type { State } from './core/data/state.ts';
+export type { Report } from './core/reports.ts';
 export type {
-  Quarantined,
-  Report,
   ViewChangeResult,
   /** @deprecated Use `ViewChangeResult`. */
   ViewChangeResult as ViewAnswer,
-} from './core/events.ts';
-export { compareVersions, type StoreRecord, versionOf, type Write } from './core/record.ts';
-export type { Page } from './core/sorted-keys.ts';
-export type { State } from './core/state.ts';
+} from './core/results.ts';
 export { type CausalStoreOptions, type OpenedStore, openCausalStore } from './driver/open.ts';
 export type {
   KeyVersion,
@@ -18,4 +17,5 @@ export type {
 } from './driver/results.ts';
 export { CausalStore } from './driver/store.ts';
 export { causalStoreLimits } from './legacy/limits.ts';
+export type { Quarantined } from './legacy/quarantine.ts';
 export { decodeToken } from './token.ts';

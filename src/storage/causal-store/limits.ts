@@ -41,7 +41,7 @@ export const limits = {
   tokenEntriesMax: 4_096,
   tokenCharactersMax: 128 * 1024,
 
-  /** How many progress reports are remembered for each pair of reporting replica and origin. */
+  /** How many claims are remembered for each pair of reporting replica and origin. */
   claimStepsMax: 8,
   /** Interval at which a member reports newly applied records to its peers, when a report is needed. */
   claimEveryMs: 1_000,
@@ -120,7 +120,7 @@ export const limits = {
   snapshotChunkBytes: 128 * 1024,
   /** Maximum characters of the values that changed during a scan and are sent in its final step. */
   scanRestCharactersMax: 4 * 1024 * 1024,
-  /** A snapshot's trailer (the last changes, members and progress reports) is sent in pieces of this size. */
+  /** A snapshot's trailer (the last changes, members and claims) is sent in pieces of this size. */
   snapshotPieceBytes: 256 * 1024,
   /** Maximum size of the whole trailer that a peer may send. */
   snapshotEndBytesMax: 64 * 1024 * 1024,

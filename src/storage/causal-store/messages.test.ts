@@ -20,7 +20,7 @@ const greeting = {
 };
 const setBy = { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('b'), sequence: 4 };
 const verdict = {
-  judgement: 'rejoin',
+  verdict: 'rejoin',
   listed: true,
   presenceBy: setBy,
   bindingBy: undefined,
@@ -37,31 +37,25 @@ const golden = [
   [
     'greeting',
     greeting,
-    messages.encodeHandshakeMessage(greeting),
-    messages.decodeHandshakeMessage,
+    messages.encodeGreeting(greeting),
+    messages.decodeGreeting,
     '01000772313a38303930111111111111111102aaaaaaaaaaaaaaaa02aaaaaaaaaaaaaaaa05bbbbbbbbbbbbbbbbac02',
   ],
   [
     'verdict',
     verdict,
-    messages.encodeHandshakeVerdict(verdict),
-    messages.decodeHandshakeVerdict,
+    messages.encodeVerdict(verdict),
+    messages.decodeVerdict,
     '01010102ac02106262626262626262626262626262626204' + '00' + '01aaaaaaaaaaaaaaaaac02',
   ],
   [
     'pull',
     { epoch: 3, accepted: parseVersionVector('a5') },
-    messages.encodePullRecordsRequest({ epoch: 3, accepted: parseVersionVector('a5') }),
-    messages.decodePullRecordsRequest,
+    messages.encodePull({ epoch: 3, accepted: parseVersionVector('a5') }),
+    messages.decodePull,
     '0301aaaaaaaaaaaaaaaa05',
   ],
-  [
-    'records',
-    records,
-    messages.encodeReplicationBatch(records),
-    messages.decodeReplicationBatch,
-    '03010101020203',
-  ],
+  ['records', records, messages.encodeBatch(records), messages.decodeBatch, '03010101020203'],
   [
     'ack',
     parseRecordIdShorthand('a7'),
@@ -72,15 +66,15 @@ const golden = [
   [
     'join',
     { epoch: 2, node: testNodeIdFromHexDigit('c') },
-    messages.encodeReplicaJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
-    messages.decodeReplicaJoinRequest,
+    messages.encodeJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
+    messages.decodeJoinRequest,
     '02cccccccccccccccc',
   ],
   [
     'join of a replica that was added again',
     joinAfterAddition,
-    messages.encodeReplicaJoinRequest(joinAfterAddition),
-    messages.decodeReplicaJoinRequest,
+    messages.encodeJoinRequest(joinAfterAddition),
+    messages.decodeJoinRequest,
     '00cccccccccccccccc0102ac02106161616161616161616161616161616105',
   ],
   [
@@ -111,21 +105,21 @@ describe('messages between replicas', () => {
   });
 
   it('messages decode a greeting of another protocol version as foreign without reading its body', () => {
-    const bytes = messages.encodeHandshakeMessage(greeting);
+    const bytes = messages.encodeGreeting(greeting);
     bytes[0] = 2;
-    expect(messages.decodeHandshakeMessage(bytes.subarray(0, 1))).toBeUndefined();
+    expect(messages.decodeGreeting(bytes.subarray(0, 1))).toBeUndefined();
   });
 
-  it('messages round-trip every judgement', () => {
-    for (const judgement of ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const) {
+  it('messages round-trip every verdict', () => {
+    for (const word of ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const) {
       const each = {
-        judgement,
+        verdict: word,
         listed: false,
         presenceBy: undefined,
         bindingBy: setBy,
         forgotten: undefined,
       };
-      expect(messages.decodeHandshakeVerdict(messages.encodeHandshakeVerdict(each))).toEqual(each);
+      expect(messages.decodeVerdict(messages.encodeVerdict(each))).toEqual(each);
     }
   });
 
@@ -134,7 +128,7 @@ describe('messages between replicas', () => {
     ['a sequence out of range', { ...setBy, sequence: 2 ** 48 + 1 }],
     ['an invalid origin', { ...setBy, origin: 'b' }],
   ])('messages reject a verdict whose register version has %s', (_, bindingBy) => {
-    const bytes = messages.encodeHandshakeVerdict({ ...verdict, bindingBy });
-    expect(() => messages.decodeHandshakeVerdict(bytes)).toThrow('set by an invalid node');
+    const bytes = messages.encodeVerdict({ ...verdict, bindingBy });
+    expect(() => messages.decodeVerdict(bytes)).toThrow('set by an invalid node');
   });
 });

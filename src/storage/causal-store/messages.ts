@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import { highestMembershipWriteRank, type MembershipWriteVersion } from './core/members.ts';
-import type { CausalRecordId } from './core/record.ts';
+import { type MemberVersion, memberChangeRank } from './core/data/members.ts';
+import type { RecordId } from './core/data/record.ts';
 import { limits } from './limits.ts';
 import { readRecordId, readVersionVector, wireVersion, writeRecordId, writeVersionVector } from './wire.ts';
 
@@ -14,12 +14,12 @@ export const snapshotStreamKind = 1;
 export interface ReplicaHello {
   /** The store's name, if it has one. */
   readonly name: string | undefined;
-  /** The timestamp of the process's start, or 0. */
+  /** The timestamp of the replica's start, or 0. */
   readonly startStamp: number;
 }
 
 /** The sender's identity and applied vector. It is the first message, and is repeated when either changes. */
-export interface PeerHandshakeMessage {
+export interface Greeting {
   readonly group: number;
   readonly address: string;
   readonly node: string;
@@ -29,38 +29,41 @@ export interface PeerHandshakeMessage {
 }
 
 /**
- * The receiver's decision on a handshake message. `open`: records are exchanged. `rejoin`: the peer must ask
- * to be admitted. `fenced`: an operator has removed the peer. `foreign`: the peer belongs to another shard
- * group or format version. `restored`, only from 0.8.0 and earlier: the peer must become a new node.
+ * The response to a greeting.
+ * - `open`: the greeter is a member, so records may be exchanged.
+ * - `rejoin`: it must first ask to be admitted.
+ * - `fenced`: an operator has removed its address. It may ask if it has started or was added since.
+ * - `foreign`: it belongs to another shard group or format version.
+ * - `restored`, only from 0.8.0 and earlier: it must become a new node.
  */
-export type HandshakeVerdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
+export type Verdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
 
-export interface HandshakeVerdictMessage {
-  readonly judgement: HandshakeVerdict;
+export interface VerdictMessage {
+  readonly verdict: Verdict;
   /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
   /**
    * The versions of the latest writes that the sender knows for the receiver's address: to its membership,
    * and to the node bound to it. Undefined if the sender has never heard of the address.
    */
-  readonly presenceBy: MembershipWriteVersion | undefined;
-  readonly bindingBy: MembershipWriteVersion | undefined;
+  readonly presenceBy: MemberVersion | undefined;
+  readonly bindingBy: MemberVersion | undefined;
   /**
-   * If the peer's disk is an old copy, a record that it once reported as applied but lacked at its handshake.
+   * If the peer's disk is an old copy, a record that it once reported as applied but lacked in its greeting.
    */
-  readonly forgotten: CausalRecordId | undefined;
+  readonly forgotten: RecordId | undefined;
 }
 
 /**
  * Requests the records that the sender lacks or, with an empty vector, the whole state. Responses carry this
  * epoch; those of earlier epochs are ignored.
  */
-export interface PullRecordsRequest {
+export interface Pull {
   readonly epoch: number;
   readonly accepted: ReadonlyMap<string, number>;
 }
 
-export interface ReplicationBatchMessage {
+export interface Batch {
   readonly epoch: number;
   /** Whether a request waits for the acknowledgement that the records are durable. */
   readonly wantsAck: boolean;
@@ -68,7 +71,7 @@ export interface ReplicationBatchMessage {
   readonly records: readonly Uint8Array[];
 }
 
-const judgements = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
+const verdicts = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
 const writer = new ByteWriter();
 
 export function encodeHello({ name = '', startStamp }: ReplicaHello): Uint8Array {
@@ -84,7 +87,7 @@ export function decodeHello(bytes: Uint8Array): ReplicaHello {
   return { name: reader.text() || undefined, startStamp: reader.varint() };
 }
 
-export function encodeHandshakeMessage(greeting: PeerHandshakeMessage): Uint8Array {
+export function encodeGreeting(greeting: Greeting): Uint8Array {
   writer.varint(wireVersion);
   writer.varint(greeting.group);
   writer.text(greeting.address);
@@ -95,8 +98,8 @@ export function encodeHandshakeMessage(greeting: PeerHandshakeMessage): Uint8Arr
   return writer.take();
 }
 
-/** Returns undefined for a handshake message of another format version, without reading the rest of it. */
-export function decodeHandshakeMessage(bytes: Uint8Array): PeerHandshakeMessage | undefined {
+/** Returns undefined for a greeting of another format version, without reading the rest of it. */
+export function decodeGreeting(bytes: Uint8Array): Greeting | undefined {
   const reader = new ByteReader(bytes);
   if (reader.varint() !== wireVersion) return undefined;
   const greeting = {
@@ -111,45 +114,45 @@ export function decodeHandshakeMessage(bytes: Uint8Array): PeerHandshakeMessage 
   return greeting;
 }
 
-export function encodeHandshakeVerdict(verdict: HandshakeVerdictMessage): Uint8Array {
-  writer.u8(judgements.indexOf(verdict.judgement));
-  writer.u8(verdict.listed ? 1 : 0);
-  writeMembershipVersion(writer, verdict.presenceBy);
-  writeMembershipVersion(writer, verdict.bindingBy);
-  writer.u8(verdict.forgotten === undefined ? 0 : 1);
-  if (verdict.forgotten !== undefined) writeRecordId(writer, verdict.forgotten);
+export function encodeVerdict(message: VerdictMessage): Uint8Array {
+  writer.u8(verdicts.indexOf(message.verdict));
+  writer.u8(message.listed ? 1 : 0);
+  writeMemberVersion(writer, message.presenceBy);
+  writeMemberVersion(writer, message.bindingBy);
+  writer.u8(message.forgotten === undefined ? 0 : 1);
+  if (message.forgotten !== undefined) writeRecordId(writer, message.forgotten);
   return writer.take();
 }
 
-export function decodeHandshakeVerdict(bytes: Uint8Array): HandshakeVerdictMessage {
+export function decodeVerdict(bytes: Uint8Array): VerdictMessage {
   const reader = new ByteReader(bytes);
-  const judgement = judgements[reader.u8()];
-  if (judgement === undefined) throw new MalformedBytes('A verdict is unknown.');
-  const verdict = {
-    judgement,
+  const verdict = verdicts[reader.u8()];
+  if (verdict === undefined) throw new MalformedBytes('A verdict is unknown.');
+  const message = {
+    verdict,
     listed: reader.u8() === 1,
-    presenceBy: readMembershipVersion(reader),
-    bindingBy: readMembershipVersion(reader),
+    presenceBy: readMemberVersion(reader),
+    bindingBy: readMemberVersion(reader),
     forgotten: reader.u8() === 0 ? undefined : readRecordId(reader),
   };
   reader.end();
-  return verdict;
+  return message;
 }
 
-export function encodePullRecordsRequest({ epoch, accepted }: PullRecordsRequest): Uint8Array {
+export function encodePull({ epoch, accepted }: Pull): Uint8Array {
   writer.varint(epoch);
   writeVersionVector(writer, accepted);
   return writer.take();
 }
 
-export function decodePullRecordsRequest(bytes: Uint8Array): PullRecordsRequest {
+export function decodePull(bytes: Uint8Array): Pull {
   const reader = new ByteReader(bytes);
   const pull = { epoch: reader.varint(), accepted: readVersionVector(reader) };
   reader.end();
   return pull;
 }
 
-export function encodeReplicationBatch({ epoch, wantsAck, records }: ReplicationBatchMessage): Uint8Array {
+export function encodeBatch({ epoch, wantsAck, records }: Batch): Uint8Array {
   writer.varint(epoch);
   writer.u8(wantsAck ? 1 : 0);
   for (const bytes of records) {
@@ -159,7 +162,7 @@ export function encodeReplicationBatch({ epoch, wantsAck, records }: Replication
   return writer.take();
 }
 
-export function decodeReplicationBatch(bytes: Uint8Array): ReplicationBatchMessage {
+export function decodeBatch(bytes: Uint8Array): Batch {
   const reader = new ByteReader(bytes);
   const epoch = reader.varint();
   const wantsAck = reader.u8() === 1;
@@ -169,16 +172,16 @@ export function decodeReplicationBatch(bytes: Uint8Array): ReplicationBatchMessa
 }
 
 /** Acknowledges that all of the origin's records up to this one are durable at the sender. */
-export function encodeAck(dot: CausalRecordId): Uint8Array {
-  writeRecordId(writer, dot);
+export function encodeAck(id: RecordId): Uint8Array {
+  writeRecordId(writer, id);
   return writer.take();
 }
 
-export function decodeAck(bytes: Uint8Array): CausalRecordId {
+export function decodeAck(bytes: Uint8Array): RecordId {
   const reader = new ByteReader(bytes);
-  const dot = readRecordId(reader);
+  const id = readRecordId(reader);
   reader.end();
-  return dot;
+  return id;
 }
 
 /** Identifies the request that a snapshot responds to: a pull or a join of this epoch. */
@@ -202,30 +205,34 @@ export function decodeSnapshotStreamHeader(bytes: Uint8Array): SnapshotStreamHea
   return head;
 }
 
-/** Requests admission of this node at the sender's address. An epoch above 0 also requests a copy. */
-export interface ReplicaJoinRequest {
+/** The epoch of a join request that asks only for admission. The data is pulled afterwards. */
+export const joinWithoutSnapshot = 0;
+
+/** Requests the admission of a node at the sender's address. */
+export interface JoinRequest {
+  /** In 0.8.0 and earlier, the epoch in which the sender expects a snapshot. */
   readonly epoch: number;
   readonly node: string;
   /** For a receiver that fences the sender: the start or the addition that has followed its removal. */
-  readonly addedBy?: MembershipWriteVersion | undefined;
+  readonly addedBy?: MemberVersion | undefined;
 }
 
-export function encodeReplicaJoinRequest({ epoch, node, addedBy }: ReplicaJoinRequest): Uint8Array {
+export function encodeJoinRequest({ epoch, node, addedBy }: JoinRequest): Uint8Array {
   writer.varint(epoch);
   writer.id(node);
-  if (addedBy !== undefined) writeMembershipVersion(writer, addedBy);
+  if (addedBy !== undefined) writeMemberVersion(writer, addedBy);
   return writer.take();
 }
 
-export function decodeReplicaJoinRequest(bytes: Uint8Array): ReplicaJoinRequest {
+export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const reader = new ByteReader(bytes);
   const join = { epoch: reader.varint(), node: reader.id() };
-  const addedBy = reader.done ? undefined : readMembershipVersion(reader);
+  const addedBy = reader.done ? undefined : readMemberVersion(reader);
   reader.end();
   return { ...join, addedBy };
 }
 
-export function writeMembershipVersion(to: ByteWriter, by: MembershipWriteVersion | undefined): void {
+export function writeMemberVersion(to: ByteWriter, by: MemberVersion | undefined): void {
   to.u8(by === undefined ? 0 : 1);
   if (by === undefined) return;
   to.u8(by.rank);
@@ -234,7 +241,7 @@ export function writeMembershipVersion(to: ByteWriter, by: MembershipWriteVersio
   to.varint(by.sequence);
 }
 
-export function readMembershipVersion(reader: ByteReader): MembershipWriteVersion | undefined {
+export function readMemberVersion(reader: ByteReader): MemberVersion | undefined {
   if (reader.u8() === 0) return undefined;
   const by = {
     rank: reader.u8(),
@@ -244,7 +251,7 @@ export function readMembershipVersion(reader: ByteReader): MembershipWriteVersio
   };
   // Reject a rank or sequence beyond the limits, because an operator could never override such a write.
   if (
-    by.rank > highestMembershipWriteRank ||
+    by.rank > memberChangeRank ||
     by.sequence > limits.sequenceMax ||
     !/^(?:[0-9a-f]{16})?$/.test(by.origin)
   ) {

@@ -156,7 +156,7 @@ describe('a write with several copies', () => {
       answer = given;
     });
     const at = cluster.store('r2').replica.ledger;
-    cluster.until(() => at.intake.accepted.size > 0 && at.intake.undurable > 0, 'r2 has it in memory');
+    cluster.until(() => at.delivery.accepted.size > 0 && at.delivery.undurable > 0, 'r2 has it in memory');
     expect(answer).toBeUndefined();
     cluster.host('r2').crash('power');
     cluster.until(() => answer !== undefined, 'the answer');

@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { CausalRecordId } from './core/record.ts';
+import type { RecordId } from './core/data/record.ts';
 import { limits } from './limits.ts';
 import { readRecordIds, writeRecordIds } from './wire.ts';
 
@@ -11,12 +11,12 @@ const tokenVersion = 1;
 const writer = new ByteWriter();
 
 /** Encodes a token. A client that has seen nothing gets the empty string. */
-export function encodeCausalToken(group: number, dots: readonly CausalRecordId[]): string {
-  if (dots.length === 0) return '';
+export function encodeCausalToken(group: number, ids: readonly RecordId[]): string {
+  if (ids.length === 0) return '';
   writer.u8(tokenVersion);
   writer.varint(1);
   writer.varint(group);
-  writeRecordIds(writer, dots);
+  writeRecordIds(writer, ids);
   return writer.takeText();
 }
 
@@ -25,26 +25,23 @@ export function encodeCausalToken(group: number, dots: readonly CausalRecordId[]
  * token is invalid or refers to other groups.
  * @internal
  */
-export function decodeToken(text: string, group: number): readonly CausalRecordId[] | 'unknown' {
-  if (text === '') return noDots;
+export function decodeToken(text: string, group: number): readonly RecordId[] | 'unknown' {
+  if (text === '') return noIds;
   if (text.length > limits.tokenCharactersMax || !/^[\w-]+$/.test(text)) return 'unknown';
   try {
     const reader = new ByteReader(Buffer.from(text, 'base64url'));
     if (reader.u8() !== tokenVersion || reader.varint() !== 1 || reader.varint() !== group)
       return 'unknown';
-    const dots = readRecordIds(reader);
+    const ids = readRecordIds(reader);
     reader.end();
-    if (
-      dots.length > limits.tokenEntriesMax ||
-      new Set(dots.map(({ origin }) => origin)).size < dots.length
-    ) {
+    if (ids.length > limits.tokenEntriesMax || new Set(ids.map(({ origin }) => origin)).size < ids.length) {
       return 'unknown';
     }
-    return dots;
+    return ids;
   } catch (error) {
     if (error instanceof MalformedBytes) return 'unknown';
     throw error;
   }
 }
 
-const noDots: readonly CausalRecordId[] = [];
+const noIds: readonly RecordId[] = [];

@@ -2,15 +2,16 @@ import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
+import { State } from './core/data/state.ts';
+import { decodeJournalNote, encodeJournalNote } from './core/durable/notes.ts';
+import { SnapshotScan } from './core/snapshots/scan.ts';
+import { emptyStagedSnapshot, stageSnapshotChunk } from './core/snapshots/staged.ts';
 import {
   mergeSnapshotTrailer,
   readSnapshotTrailer,
   snapshotTrailerOf,
   writeSnapshotTrailer,
-} from './core/header.ts';
-import { decodeJournalMetadataEntry, encodeJournalMetadataEntry } from './core/notes.ts';
-import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './core/scan.ts';
-import { State } from './core/state.ts';
+} from './core/snapshots/trailer.ts';
 import * as messages from './messages.ts';
 import {
   parseVersionVector,
@@ -40,56 +41,55 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     [
       'notes',
       (prng) =>
-        encodeJournalMetadataEntry({
-          note: 'publish',
-          rejoins: prng.chance(0.5) ? { ...identity, stamp: 9, leaves: 'o:1' } : undefined,
+        encodeJournalNote({
+          note: prng.chance(0.5) ? 'legacy-join' : 'add-partial',
+          rejoins: { ...identity, stamp: 9, leaves: 'o:1' },
         }),
-      decodeJournalMetadataEntry,
+      decodeJournalNote,
     ],
     [
       'notes of merges',
       () =>
-        encodeJournalMetadataEntry({
+        encodeJournalNote({
           note: 'merge',
           stable: parseVersionVector('a5 b300'),
           horizon: 300,
           mark: testNodeIdFromHexDigit('c'),
-          keepsList: true,
+          keepsInitialMembers: true,
         }),
-      decodeJournalMetadataEntry,
+      decodeJournalNote,
     ],
     [
       'greetings',
-      () =>
-        messages.encodeHandshakeMessage({ ...identity, group: 0, applied: parseVersionVector('a5 b300') }),
-      messages.decodeHandshakeMessage,
+      () => messages.encodeGreeting({ ...identity, group: 0, applied: parseVersionVector('a5 b300') }),
+      messages.decodeGreeting,
     ],
     [
       'verdicts',
       () =>
-        messages.encodeHandshakeVerdict({
-          judgement: 'rejoin',
+        messages.encodeVerdict({
+          verdict: 'rejoin',
           listed: true,
           presenceBy: { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('b'), sequence: 4 },
           bindingBy: undefined,
           forgotten: undefined,
         }),
-      messages.decodeHandshakeVerdict,
+      messages.decodeVerdict,
     ],
     [
       'pulls',
-      () => messages.encodePullRecordsRequest({ epoch: 3, accepted: parseVersionVector('a5 b9') }),
-      messages.decodePullRecordsRequest,
+      () => messages.encodePull({ epoch: 3, accepted: parseVersionVector('a5 b9') }),
+      messages.decodePull,
     ],
     [
       'batches',
       (prng) =>
-        messages.encodeReplicationBatch({
+        messages.encodeBatch({
           epoch: 3,
           wantsAck: true,
           records: [encodeCausalRecord(randomCausalRecord(prng))],
         }),
-      (bytes) => messages.decodeReplicationBatch(bytes).records.map(decodeCausalRecord),
+      (bytes) => messages.decodeBatch(bytes).records.map(decodeCausalRecord),
     ],
     [
       'acknowledgements',
@@ -98,11 +98,11 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     ],
     [
       'joins',
-      () => messages.encodeReplicaJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
-      messages.decodeReplicaJoinRequest,
+      () => messages.encodeJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
+      messages.decodeJoinRequest,
     ],
     [
-      'headers',
+      'trailers',
       (prng) => {
         const writer = new ByteWriter();
         writeSnapshotTrailer(writer, snapshotTrailerOf(randomState(prng), true));
@@ -114,9 +114,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
       'chunks of snapshots',
       (prng) => {
         const tail = [toEncodedRecord(randomCausalRecord(prng))];
-        return (
-          new IncrementalSnapshotScan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0)
-        );
+        return new SnapshotScan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0);
       },
       (bytes) => stageSnapshotChunk(emptyStagedSnapshot(), bytes),
     ],

@@ -1,20 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed } from '../../foundation/std/testing/index.ts';
-import {
-  decodeJournalMetadataEntry,
-  encodeJournalMetadataEntry,
-  type JournalMetadataEntry,
-} from './core/notes.ts';
-import type { StoreRecord } from './core/record.ts';
+import type { StoreRecord } from './core/data/record.ts';
+import { decodeJournalNote, encodeJournalNote, type JournalNote } from './core/durable/notes.ts';
 import { limits } from './limits.ts';
 import {
-  incarnationStartRecord,
+  claimRecord,
   memberChangeRecord,
+  openingRecord,
   parseRecordIdListShorthand,
   randomCausalRecord,
   testNodeIdFromHexDigit,
-  testReplicaProgressRecord,
   testWriteRecord,
 } from './testing/records.ts';
 import { decodeCausalRecord, encodeCausalRecord, wireVersion } from './wire.ts';
@@ -45,15 +41,11 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
     testWriteRecord('a3', { value: undefined, stamp: 9, first }),
     '0700aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b',
   ],
-  [
-    'claim',
-    testReplicaProgressRecord('a4', 'b1 c2'),
-    '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02',
-  ],
-  ['echo', testReplicaProgressRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
+  ['claim', claimRecord('a4', 'b1 c2'), '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02'],
+  ['echo', claimRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
   [
     'opening',
-    incarnationStartRecord('a1', {
+    openingRecord('a1', {
       ...{ node: testNodeIdFromHexDigit('d'), start: 3, leaves: 'o:1' },
       ...{ abandons: [testNodeIdFromHexDigit('e')], vouches: parseRecordIdListShorthand('b9'), handsIn: 2 },
     }),
@@ -62,7 +54,7 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
   ],
   [
     'opening at an unchanged address',
-    incarnationStartRecord('a1'),
+    openingRecord('a1'),
     '0400aaaaaaaaaaaaaaaa010100aaaaaaaaaaaaaaaa0103613a3100000000',
   ],
   [
@@ -93,18 +85,18 @@ const identity = {
   origin: testNodeIdFromHexDigit('a'),
   address: 'r1:8090',
 };
-const notes: readonly (readonly [JournalMetadataEntry, string])[] = [
+const notes: readonly (readonly [JournalNote, string])[] = [
   [{ note: 'identity', ...identity }, '40111111111111111102aaaaaaaaaaaaaaaa0772313a38303930'],
-  [{ note: 'list', addresses: ['a:1', 'b:2'] }, '410203613a3103623a32'],
+  [{ note: 'initial-members', addresses: ['a:1', 'b:2'] }, '410203613a3103623a32'],
   [{ note: 'stage-begins' }, '42'],
   [{ note: 'stage', chunk: Buffer.from([1, 2, 3]) }, '43010203'],
-  [{ note: 'publish', rejoins: undefined }, '44'],
+  [{ note: 'add-partial' }, '44'],
   [
-    { note: 'publish', rejoins: { ...identity, stamp: 300, leaves: undefined } },
+    { note: 'legacy-join', rejoins: { ...identity, stamp: 300, leaves: undefined } },
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac0200',
   ],
   [
-    { note: 'publish', rejoins: { ...identity, stamp: 300, leaves: 'o:1' } },
+    { note: 'legacy-join', rejoins: { ...identity, stamp: 300, leaves: 'o:1' } },
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac02036f3a31',
   ],
   [{ note: 'quarantine-kept', origin: testNodeIdFromHexDigit('a') }, '46aaaaaaaaaaaaaaaa'],
@@ -114,7 +106,7 @@ const notes: readonly (readonly [JournalMetadataEntry, string])[] = [
       stable: new Map([[testNodeIdFromHexDigit('a'), 5]]),
       horizon: 300,
       mark: testNodeIdFromHexDigit('c'),
-      keepsList: true,
+      keepsInitialMembers: true,
     },
     '4701aaaaaaaaaaaaaaaa05ac02cccccccccccccccc01',
   ],
@@ -144,7 +136,7 @@ describe('the record format', () => {
     ['a rebinding without a node', '0500aaaaaaaaaaaaaaaa01010003783a3105'],
     [
       'more resubmitted writes than the sequence limit',
-      hex(encodeCausalRecord(incarnationStartRecord('a1', { handsIn: limits.sequenceMax }))),
+      hex(encodeCausalRecord(openingRecord('a1', { handsIn: limits.sequenceMax }))),
     ],
     [
       'too long a key',
@@ -158,7 +150,7 @@ describe('the record format', () => {
       'a size above the limit',
       hex(
         encodeCausalRecord(
-          testReplicaProgressRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')),
+          claimRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')),
         ),
       ),
     ],
@@ -175,8 +167,8 @@ describe('the record format', () => {
 
 describe('the journal note format', () => {
   it.each(notes)('$note', (note, bytes) => {
-    expect(hex(encodeJournalMetadataEntry(note))).toBe(bytes);
-    const read = decodeJournalMetadataEntry(Buffer.from(bytes, 'hex'));
+    expect(hex(encodeJournalNote(note))).toBe(bytes);
+    const read = decodeJournalNote(Buffer.from(bytes, 'hex'));
     expect(read).toEqual(note);
   });
 });

@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes, readAddress } from '../../foundation/std/index.ts';
-import type { CausalRecordId, EncodedRecord, StoreRecord, Write, WriteVersion } from './core/record.ts';
-import type { VersionVector } from './core/vector.ts';
+import type { EncodedRecord, RecordId, StoreRecord, Write, WriteVersion } from './core/data/record.ts';
+import type { VersionVector } from './core/data/vector.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -147,7 +147,7 @@ function readFirst(reader: ByteReader, stamp: number): WriteVersion {
   return first;
 }
 
-export function writeRecordId(to: ByteWriter, { origin, sequence }: CausalRecordId): void {
+export function writeRecordId(to: ByteWriter, { origin, sequence }: RecordId): void {
   to.id(origin);
   to.varint(sequence);
 }
@@ -168,26 +168,26 @@ export function readSequenceNumber(reader: ByteReader): number {
   return sequence;
 }
 
-export function readRecordId(reader: ByteReader): CausalRecordId {
+export function readRecordId(reader: ByteReader): RecordId {
   const origin = reader.id();
   const sequence = readSequenceNumber(reader);
   if (sequence === 0) throw new MalformedBytes('A dot has a sequence from 1.');
   return { origin, sequence };
 }
 
-const noDots: readonly CausalRecordId[] = [];
+const noIds: readonly RecordId[] = [];
 
-export function writeRecordIds(to: ByteWriter, dots: readonly CausalRecordId[]): void {
-  to.varint(dots.length);
-  for (const dot of dots) writeRecordId(to, dot);
+export function writeRecordIds(to: ByteWriter, ids: readonly RecordId[]): void {
+  to.varint(ids.length);
+  for (const id of ids) writeRecordId(to, id);
 }
 
-export function readRecordIds(reader: ByteReader): readonly CausalRecordId[] {
+export function readRecordIds(reader: ByteReader): readonly RecordId[] {
   const count = reader.count(9);
-  if (count === 0) return noDots;
-  const dots: CausalRecordId[] = [];
-  for (let index = 0; index < count; index++) dots.push(readRecordId(reader));
-  return dots;
+  if (count === 0) return noIds;
+  const ids: RecordId[] = [];
+  for (let index = 0; index < count; index++) ids.push(readRecordId(reader));
+  return ids;
 }
 
 export function serializeWriteVersion(to: ByteWriter, version: WriteVersion): void {

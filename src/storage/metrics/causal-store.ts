@@ -28,19 +28,19 @@ export function watchCausalStore(meter: Meter, store: CausalStore): void {
     'held',
     '{record}',
     'Records that came before what they depend on.',
-    () => replica.ledger.intake.held,
+    () => replica.ledger.delivery.held,
   );
   gauge(
     'undurable',
     '{record}',
     'Records on their way to the disk.',
-    () => replica.ledger.intake.undurable,
+    () => replica.ledger.delivery.undurable,
   );
   gauge(
     'waiting',
     '{request}',
     'Requests that wait for what they depend on.',
-    () => replica.clients.waiting,
+    () => replica.parts.requests.waiting,
   );
   meter.gauge(
     {

@@ -18,7 +18,7 @@ import { formatVector, positionsAhead } from './vectors.ts';
 
 const colours = ['red', 'green', 'blue', 'amber', 'violet', 'teal', 'pink'];
 const waitMaxMs = 15_000;
-const clientsFile = 'src/storage/causal-store/core/clients.ts';
+const requestsFile = 'src/storage/causal-store/core/requests/requests.ts';
 
 /** Two writes may have the same colour, so the vector is named too. */
 const describeHolding = (state: ReplicaState | undefined): string =>
@@ -42,22 +42,22 @@ export class KvsExperiment implements Experiment {
   readonly code: ExperimentCode = {
     files: [
       {
-        file: clientsFile,
+        file: requestsFile,
         summary: "The method read serves a client only if the replica covers the client's vector.",
       },
       {
-        file: 'src/storage/causal-store/core/state.ts',
+        file: 'src/storage/causal-store/core/data/state.ts',
         summary: "coversAll compares each entry of the client's vector with the replica's vector, applied.",
-        marked: 'coversAll(dots',
+        marked: 'coversAll(ids',
       },
       {
-        file: 'src/storage/causal-store/core/vector.ts',
+        file: 'src/storage/causal-store/core/data/vector.ts',
         summary: 'That ends in versionVectorIncludesRecord, which compares two counters.',
         marked: 'versionVectorEntryOf(vector, origin) >= sequence',
       },
     ],
     change: {
-      file: clientsFile,
+      file: requestsFile,
       from: 'this.awaitsFirstCopy || !state.coversAll(token)',
       to: 'this.awaitsFirstCopy',
       restart: 'kvs',

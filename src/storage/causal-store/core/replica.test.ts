@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { encodePullRecordsRequest, encodeReplicationBatch, replicaMessageKinds } from '../messages.ts';
+import { encodeBatch, encodePull, replicaMessageKinds } from '../messages.ts';
 import { ManuallySteppedReplicaNetwork } from '../testing/core-network.ts';
 import {
   parseRecordIdListShorthand,
@@ -8,8 +8,9 @@ import {
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
-import type { StoreRecord } from './record.ts';
-import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './scan.ts';
+import type { StoreRecord } from './data/record.ts';
+import { SnapshotScan } from './snapshots/scan.ts';
+import { emptyStagedSnapshot, stageSnapshotChunk } from './snapshots/staged.ts';
 
 const a = 'a:1';
 const b = 'b:1';
@@ -42,9 +43,9 @@ function say(
   to: string,
   records: readonly StoreRecord[],
 ): void {
-  const { epoch } = network.replica(to).exchange.known(from);
+  const { epoch } = network.replica(to).parts.peers.get(from).receiving;
   const bytes = records.map((record) => toEncodedRecord(record).bytes);
-  const payload = encodeReplicationBatch({ epoch, wantsAck: false, records: bytes });
+  const payload = encodeBatch({ epoch, wantsAck: false, records: bytes });
   network.deliver({ from, to, kind: replicaMessageKinds.records, payload });
 }
 
@@ -138,10 +139,10 @@ it('discards the acknowledgements of a disconnected peer when it continues as a 
     put(network, a, String(count), 2);
     network.settle();
   }
-  expect(network.replica(a).exchange.peer(b)?.acked).toBeGreaterThan(10);
+  expect(network.replica(a).parts.peers.get(b).sending.ackReceived).toBeGreaterThan(10);
   network.do(a, { type: 'peer-down', address: b });
-  network.replica(a).exchange.onRenewed();
-  expect(network.replica(a).exchange.copiesOf(2)).toBe(1);
+  network.replica(a).parts.peers.get(b).onOwnRenewal();
+  expect(network.replica(a).parts.recordSender.copiesOf(2)).toBe(1);
 });
 
 it('a replica whose greeting arrives late is accepted, and keeps its identity', () => {
@@ -162,7 +163,7 @@ it('a replica whose greeting arrives late is accepted, and keeps its identity', 
   const { origin } = network.replica(a).ledger.own;
   for (const message of late) network.deliver(message);
   rest(network, 2);
-  expect(network.replica(b).exchange.peer(a)?.judgement).toBe('open');
+  expect(network.replica(b).parts.peers.get(a).handshake.verdictSent).toBe('open');
   expect(network.replica(a).ledger.own.origin).toBe(origin);
 });
 
@@ -187,23 +188,23 @@ function rest(network: ManuallySteppedReplicaNetwork, seconds: number): void {
   }
 }
 
-describe('a write during snapshot publication', () => {
-  function leaping(): ManuallySteppedReplicaNetwork {
+describe('a write during snapshot installation', () => {
+  function installing(): ManuallySteppedReplicaNetwork {
     const network = linked();
-    const { epoch } = network.replica(a).exchange.known(b);
+    const { epoch } = network.replica(a).parts.peers.get(b).receiving;
     const incoming = { from: b, epoch, isWhole: false };
     network.do(a, { type: 'snapshot-begins', incoming });
-    const scan = new IncrementalSnapshotScan(network.replica(b).ledger.state);
+    const scan = new SnapshotScan(network.replica(b).ledger.state);
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
       network.do(a, { type: 'snapshot-chunk', incoming, chunk });
     }
-    expect(network.replica(a).ledger.isPublishing).toBe(true);
+    expect(network.replica(a).ledger.isInstalling).toBe(true);
     put(network, a, '1');
     return network;
   }
 
-  it('a write waits for a snapshot publication beyond the causal wait timeout', () => {
-    const network = leaping();
+  it('a write waits for a snapshot installation beyond the causal wait timeout', () => {
+    const network = installing();
     network.wait(limits.durableWaitMs - 1);
     expect(network.answers.has('1')).toBe(false);
     network.sync(a);
@@ -211,8 +212,8 @@ describe('a write during snapshot publication', () => {
     expect(network.answers.get('1')).toMatchObject({ kind: 'created' });
   });
 
-  it('a write during snapshot publication is refused as busy when the disk is too slow', () => {
-    const network = leaping();
+  it('a write during snapshot installation is refused as busy when the disk is too slow', () => {
+    const network = installing();
     network.wait(limits.durableWaitMs);
     expect(network.answers.get('1')).toEqual({ kind: 'refused', why: 'busy' });
   });
@@ -253,21 +254,21 @@ describe('a network partition', () => {
     for (const { kind, payload } of greetings) network.deliver({ from: a, to: b, kind, payload });
     // This is a different node, so its records are not accepted until it joins. The pull delay that follows a
     // network partition does not apply.
-    expect(network.replica(b).exchange.known(a).isHealing).toBe(false);
+    expect(network.replica(b).parts.peers.get(a).receiving.state).toBe('stopped');
   });
 });
 
 describe('a message from a peer', () => {
   it('a peer message is accepted only in the epoch of the latest pull', () => {
     const network = linked();
-    const { epoch } = network.replica(b).exchange.known(a);
+    const { epoch } = network.replica(b).parts.peers.get(a).receiving;
     const record = toEncodedRecord(testWriteRecord('c1')).bytes;
     for (const [other, isTaken] of [
       [epoch - 1, false],
       [epoch + 1, false],
       [epoch, true],
     ] as const) {
-      const payload = encodeReplicationBatch({ epoch: other, wantsAck: false, records: [record] });
+      const payload = encodeBatch({ epoch: other, wantsAck: false, records: [record] });
       network.deliver({ from: a, to: b, kind: replicaMessageKinds.records, payload });
       network.sync(b);
       expect(valueAt(network, b) !== undefined).toBe(isTaken);
@@ -330,7 +331,7 @@ describe('a message from a peer', () => {
     const network = linked();
     say(network, b, a, [testWriteRecord('c1'), testWriteRecord('d1', { after: 'c1' })]);
     network.sync(a);
-    const payload = encodePullRecordsRequest({
+    const payload = encodePull({
       epoch: 77,
       accepted: network.replica(b).ledger.state.applied,
     });
@@ -374,5 +375,5 @@ it('stops writing claims a few rounds after the last write', () => {
   }
   expect(network.replica(b).ledger.state.applied).toEqual(rested);
   expect(network.replica(a).ledger.state.applied).toEqual(rested);
-  expect(network.replica(a).ledger.intake.log.start).toBeGreaterThan(0);
+  expect(network.replica(a).ledger.delivery.log.start).toBeGreaterThan(0);
 });

@@ -1,13 +1,16 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { Journal } from '../../journal/index.ts';
-import type { JournaledReplicaState } from '../core/ledger.ts';
-import { IncrementalSnapshotScan } from '../core/scan.ts';
+import type { Ledger } from '../core/durable/ledger.ts';
+import { encodeJournalNote } from '../core/durable/notes.ts';
+import { SnapshotScan } from '../core/snapshots/scan.ts';
 import { limits } from '../limits.ts';
 
 export interface CompactorOptions {
   readonly clock: Clock;
   readonly journal: Journal;
-  readonly ledger: JournaledReplicaState;
+  readonly ledger: Ledger;
+  /** Whether the journal has the only copy of a peer's snapshot chunks or of quarantined writes. */
+  readonly mustWait: () => boolean;
   /** Size of the snapshot that the journal started from, or 0 if there was none. */
   readonly snapshotBytes: number;
   readonly failed: (message: string) => void;
@@ -31,17 +34,16 @@ export class JournalCompactor {
   }
 
   whenDue(): void {
-    const { clock, journal, ledger, failed } = this.#options;
+    const { clock, journal, ledger, mustWait, failed } = this.#options;
     const dueBytes = Math.max(ledger.buffers.journalBytesMin, 2 * this.#snapshotBytes);
     const isDue = journal.bytesSinceSnapshot >= dueBytes || journal.isFragmented;
     if (!isDue || clock.nowMs() < this.#notBeforeMs) return;
-    // Compaction waits while the journal has the only copy of a peer's snapshot chunks or of quarantined
-    // writes.
-    if (ledger.isStaging || ledger.quarantines.length > 0) return;
-    const { intake, state, buffers } = ledger;
-    const scan = new IncrementalSnapshotScan(state, { tail: () => intake.waiting(), buffers });
+    if (mustWait()) return;
+
+    const { delivery, state, buffers } = ledger;
+    const scan = new SnapshotScan(state, { tail: () => delivery.waiting(), buffers });
     const isTaken = journal.snapshot(
-      () => chunksOf(scan, ledger.identityNote()),
+      () => chunksOf(scan, encodeJournalNote({ note: 'identity', ...ledger.own })),
       (outcome) => {
         scan.close();
         this.#options.scanned();
@@ -58,7 +60,7 @@ export class JournalCompactor {
 }
 
 /** Yields the replica's identity, and then its whole state. */
-function chunksOf(scan: IncrementalSnapshotScan, identity: Uint8Array): () => Uint8Array | undefined {
+function chunksOf(scan: SnapshotScan, identity: Uint8Array): () => Uint8Array | undefined {
   let first: Uint8Array | undefined = identity;
   return () => {
     const chunk = first ?? scan.next();

@@ -2,6 +2,7 @@
  * A store's name keeps it from uniting with another store that has taken over one of its addresses. It is
  * sent in the link's hello, and never stored.
  */
+
 import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { decodeHello } from '../messages.ts';
@@ -11,7 +12,7 @@ export function problemOfStoreName(name: string | undefined): string | undefined
   const { nameCharactersMax } = limits;
   if (name === undefined || (/^[\w.-]+$/.test(name) && name.length <= nameCharactersMax)) return undefined;
 
-  const rule = `1 to ${nameCharactersMax} letters, digits, dots, dashes and underscores`;
+  const rule = `1 to ${nameCharactersMax} letters, digits, ids, dashes and underscores`;
   return `A store's name has ${rule}, not "${name}".`;
 }
 

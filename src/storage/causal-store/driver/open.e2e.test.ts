@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
 import { openJournal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
-import { incarnationStartRecord } from '../testing/records.ts';
+import { openingRecord } from '../testing/records.ts';
 import { encodeCausalRecord } from '../wire.ts';
 import { type OpenedStore, openCausalStore } from './open.ts';
 import type { StoreEvent } from './results.ts';
@@ -25,7 +25,7 @@ function diskWith(simulation: Simulation, starts: number): void {
       const to = Math.min(starts, from + 1_000);
       for (let start = from; start < to; start++) {
         const origin = start.toString(16).padStart(16, '0');
-        const record = { ...incarnationStartRecord('a1', { start: start + 1, stamp: start + 1 }), origin };
+        const record = { ...openingRecord('a1', { start: start + 1, stamp: start + 1 }), origin };
         journal.append(encodeCausalRecord(record), () => {
           if (++durable === starts) journal.close(() => (isClosed = true));
           else if (durable === to) append(to);

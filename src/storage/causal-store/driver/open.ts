@@ -9,7 +9,9 @@ import {
   openJournal,
   type Replay,
 } from '../../journal/index.ts';
-import type { JournaledReplicaStateHooks } from '../core/ledger.ts';
+import type { RecoveredState } from '../core/durable/ledger.ts';
+import type { ReplicaHooks, ReplicaOptions } from '../core/options.ts';
+import { JournalReplay } from '../core/replay.ts';
 import { CausalReplicaCore } from '../core/replica.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { problemOfStoreName } from './name.ts';
@@ -24,7 +26,7 @@ export interface CausalStoreOptions {
   readonly members?: readonly string[] | undefined;
   /**
    * Keeps unrelated stores apart: a peer with another name is refused, and one without a name is accepted.
-   * It has 1 to 63 letters, digits, dots, dashes and underscores. It is not stored.
+   * It has 1 to 63 letters, digits, ids, dashes and underscores. It is not stored.
    */
   readonly name?: string | undefined;
   /** The journal's folder. If undefined, nothing outlives the process. */
@@ -46,7 +48,7 @@ export interface CausalStoreOptions {
   /** Adds a span to a write's trace when the write is replicated to this replica. */
   readonly handleTraced?: HandleTraced | undefined;
   /** Hooks for tests. */
-  readonly watch?: JournaledReplicaStateHooks | undefined;
+  readonly watch?: ReplicaHooks | undefined;
 }
 
 export type OpenedStore =
@@ -60,46 +62,25 @@ export type OpenedStore =
 
 /** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
 export function openCausalStore(options: CausalStoreOptions, done: (opened: OpenedStore) => void): void {
-  const { host, address, members = [], folder, observe = ignore } = options;
+  const { host, folder, observe = ignore } = options;
   const nameProblem = problemOfStoreName(options.name);
   if (nameProblem !== undefined) {
     host.clock.setTimer(0, () => done({ ok: false, message: nameProblem }));
     return;
   }
 
-  const newId = (): string => Buffer.from(host.random.bytes(8)).toString('hex');
-  const replica = replicaOf(options, newId);
-  const live = (
-    journal: Journal | undefined,
-    damage: readonly Damage[] = [],
-    snapshotBytes = 0,
-  ): CausalStore => {
-    replica.ledger.recovered();
-    const store = new CausalStore({
-      host,
-      replica,
-      journal,
-      snapshotBytes,
-      folder,
-      address,
-      name: options.name,
-      session: newId(),
-      clusterKey: options.clusterKey,
-      traces: new MessageTraces('store copy', options.handleTraced),
-      hasPeers: members.length > 0,
-      observe,
-    });
-    store.start();
-    const { startsMax, startsWarn } = limits;
-    const starts = startsOf(replica);
-    if (starts >= startsWarn) observe({ type: 'many-starts', starts, startsMax });
+  const replicaOptions = replicaOptionsOf(options);
+  const replaying = new Replaying(replicaOptions.group);
+  const start = (journal: Journal | undefined, damage: readonly Damage[]): CausalStore => {
+    const store = startStore(options, replicaOptions, replaying, journal);
     done({ ok: true, store, damage });
     return store;
   };
   if (folder === undefined) {
-    host.clock.setTimer(0, () => live(undefined));
+    host.clock.setTimer(0, () => start(undefined, []));
     return;
   }
+
   let store: CausalStore | undefined;
   const journalOptions = {
     disk: host.disk,
@@ -114,29 +95,60 @@ export function openCausalStore(options: CausalStoreOptions, done: (opened: Open
       observe(event);
     },
   };
-  const replaying = new Replaying(replica);
   openJournal(journalOptions, replaying, (outcome) => {
     if (!outcome.ok) {
       done({ ok: false, message: outcome.failure.message });
       return;
     }
-    const message = whyNot(replica, replaying, folder);
+    const message = whyNot(replaying, folder);
     if (message === undefined) {
-      store = live(outcome.journal, outcome.recovered.damage, replaying.snapshotBytes);
+      store = start(outcome.journal, outcome.recovered.damage);
     } else {
       outcome.journal.close(() => done({ ok: false, message }));
     }
   });
 }
 
-function replicaOf(options: CausalStoreOptions, newId: () => string): CausalReplicaCore {
-  const { host, address, members: list = [], watch } = options;
+function startStore(
+  options: CausalStoreOptions,
+  replicaOptions: ReplicaOptions,
+  { replay, snapshotBytes }: Replaying,
+  journal: Journal | undefined,
+): CausalStore {
+  const { host, address, name, members = [], folder, clusterKey, observe = ignore } = options;
+  const replica = new CausalReplicaCore(replicaOptions, replay);
+  const store = new CausalStore({
+    host,
+    replica,
+    journal,
+    snapshotBytes,
+    folder,
+    quarantines: replay.quarantines,
+    address,
+    name,
+    session: replicaOptions.newId(),
+    clusterKey,
+    traces: new MessageTraces('store copy', options.handleTraced),
+    hasPeers: members.length > 0,
+    observe,
+  });
+  store.start();
+
+  const { startsMax, startsWarn } = limits;
+  const starts = startsOf(replica.ledger);
+  if (starts >= startsWarn) observe({ type: 'many-starts', starts, startsMax });
+  return store;
+}
+
+function replicaOptionsOf(options: CausalStoreOptions): ReplicaOptions {
+  const { host, address, members: initialMembers = [], watch } = options;
   const { group = 0, causalWaitMs = limits.causalWaitMs, antiEntropyMs = limits.antiEntropyMs } = options;
   const seed = host.random.u32();
+  const newId = (): string => Buffer.from(host.random.bytes(8)).toString('hex');
   const buffers = { ...limits, ...options.buffers };
-  return new CausalReplicaCore({
+  return {
     address,
-    list,
+    initialMembers,
     group,
     causalWaitMs,
     antiEntropyMs,
@@ -145,17 +157,17 @@ function replicaOf(options: CausalStoreOptions, newId: () => string): CausalRepl
     newId,
     watch,
     buffers,
-  });
+  };
 }
 
 /**
  * Returns the problem, if any, that prevents the replica from starting after its journal has been replayed.
  */
-function whyNot(replica: CausalReplicaCore, { unreadable }: Replaying, folder: string): string | undefined {
+function whyNot({ unreadable, replay }: Replaying, folder: string): string | undefined {
   if (unreadable !== undefined) {
     return `The journal in ${folder} cannot be read by this version: ${unreadable}`;
   }
-  const starts = startsOf(replica);
+  const starts = startsOf(replay);
   if (starts < limits.startsMax) return undefined;
   return (
     `The store in ${folder} was started ${starts} times, all its replicas together, and cannot be started ` +
@@ -167,29 +179,29 @@ function whyNot(replica: CausalReplicaCore, { unreadable }: Replaying, folder: s
  * Counts how often all replicas together have started, as far as this replica knows. Each start has added an
  * entry to the version vector.
  */
-function startsOf({ ledger }: CausalReplicaCore): number {
-  return ledger.state.applied.size;
+function startsOf({ state }: RecoveredState): number {
+  return state.applied.size;
 }
 
-/** Replays the journal into the replica. The checksums have passed; this step validates the contents. */
+/** Replays the journal. The checksums have passed; this step validates the contents. */
 class Replaying implements Replay {
-  readonly #replica: CausalReplicaCore;
+  readonly replay: JournalReplay;
   /** The problem with the first invalid entry. Everything after it is ignored. */
   unreadable: string | undefined;
   /** Size of the snapshot that the journal starts from. */
   snapshotBytes = 0;
 
-  constructor(replica: CausalReplicaCore) {
-    this.#replica = replica;
+  constructor(group: number) {
+    this.replay = new JournalReplay(group);
   }
 
   snapshot(chunk: Uint8Array): void {
     this.snapshotBytes += chunk.byteLength;
-    this.#read(() => this.#replica.ledger.replaySnapshot(chunk));
+    this.#read(() => this.replay.snapshotChunk(chunk));
   }
 
   record(bytes: Uint8Array): void {
-    this.#read(() => this.#replica.ledger.replay(bytes));
+    this.#read(() => this.replay.entry(bytes));
   }
 
   #read(read: () => void): void {

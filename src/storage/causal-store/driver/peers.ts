@@ -10,8 +10,7 @@ import {
   Links,
   type MessageTraces,
 } from '../../../network/link/index.ts';
-import type { IncomingSnapshot } from '../core/events.ts';
-import type { IncrementalSnapshotScan } from '../core/scan.ts';
+import type { IncomingSnapshot, SnapshotSource } from '../core/events.ts';
 import { describeReplicaMessage } from '../describe-message.ts';
 import { limits } from '../limits.ts';
 import {
@@ -39,9 +38,9 @@ export interface PeerListener {
   /** Whether the journal has capacity for more of the snapshot. */
   canStage(): boolean;
   snapshotLost(incoming: IncomingSnapshot): void;
-  snapshotSent(to: string, scan: IncrementalSnapshotScan): void;
+  snapshotSent(to: string, scan: SnapshotSource): void;
   /** The next message of records for a peer, when there is something to send. */
-  nextRecords(address: string): Uint8Array | 'too-far-behind' | undefined;
+  nextBatch(address: string): Uint8Array | 'too-far-behind' | undefined;
   /** The peer's missing records have to be sent as a snapshot. */
   behind(address: string): void;
 }
@@ -128,7 +127,7 @@ export class PeerLinks {
     const link = this.#up.get(to);
     // Record batches leave room in the queue for control messages, so a link that cannot queue one is
     // unusable and is closed.
-    if (link !== undefined && !link.send(kind, payload)) this.cutOff(to);
+    if (link !== undefined && !link.send(kind, payload)) this.disconnect(to);
     if (kind === replicaMessageKinds.ack) this.#options.traces.answered(to);
   }
 
@@ -136,7 +135,7 @@ export class PeerLinks {
    * Streams a snapshot to a peer. A peer that stops reading is abandoned, because no tombstone can be
    * collected during the scan.
    */
-  sendSnapshot(to: string, head: SnapshotStreamHeader, scan: IncrementalSnapshotScan): void {
+  sendSnapshot(to: string, head: SnapshotStreamHeader, scan: SnapshotSource): void {
     const { host, listener } = this.#options;
     const sender = new ChunkSender({
       clock: host.clock,
@@ -148,7 +147,7 @@ export class PeerLinks {
   }
 
   /** Closes the link. It is dialled again the next time that links are maintained. */
-  cutOff(address: string): void {
+  disconnect(address: string): void {
     this.#up.get(address)?.close();
     this.#dialled.get(address)?.close();
     this.#dialled.delete(address);
@@ -205,7 +204,7 @@ export class PeerLinks {
   #flushTo(link: Link): void {
     const { address } = link;
     while (link.queuedBytes < this.#options.queueBytesMax) {
-      const payload = this.#unsent.get(address) ?? this.#options.listener.nextRecords(address);
+      const payload = this.#unsent.get(address) ?? this.#options.listener.nextBatch(address);
       if (payload === undefined) return;
       if (payload === 'too-far-behind') {
         this.#options.listener.behind(address);

@@ -1,5 +1,6 @@
 import type { LinkEvent } from '../../../network/link/index.ts';
-import type { Report, StoreRefusal } from '../core/events.ts';
+import type { Report } from '../core/reports.ts';
+import type { StoreRefusal } from '../core/results.ts';
 
 /** The events that the store reports to its observer. */
 export type StoreEvent =

@@ -2,9 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { Host } from '../../../foundation/host/index.ts';
 import { type LinkStream, Links, MessageTraces } from '../../../network/link/index.ts';
 import { createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
+import { State } from '../core/data/state.ts';
 import type { IncomingSnapshot } from '../core/events.ts';
-import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from '../core/scan.ts';
-import { State } from '../core/state.ts';
+import { SnapshotScan } from '../core/snapshots/scan.ts';
+import { emptyStagedSnapshot, stageSnapshotChunk } from '../core/snapshots/staged.ts';
 import { limits } from '../limits.ts';
 import { snapshotStreamKind } from '../messages.ts';
 import { testWriteRecord } from '../testing/records.ts';
@@ -29,11 +30,11 @@ class Heard implements PeerListener {
   canStage = () => this.room;
   snapshotChunk = (_incoming: IncomingSnapshot, chunk: Uint8Array) => this.chunks.push(chunk);
   snapshotLost = ({ from, epoch }: IncomingSnapshot) => this.lines.push(`lost ${from} ${epoch}`);
-  snapshotSent = (to: string, scan: IncrementalSnapshotScan): void => {
+  snapshotSent = (to: string, scan: SnapshotScan): void => {
     scan.close();
     this.lines.push(`sent ${to}`);
   };
-  nextRecords = () => undefined;
+  nextBatch = () => undefined;
   behind = (): void => {};
 }
 
@@ -83,13 +84,13 @@ describe('a snapshot transfer', () => {
   it('a transfer delivers the whole state in chunks, including writes made during the transfer', () => {
     const { simulation, sender, receiver, from } = linked();
     const state = largeState();
-    from.sendSnapshot('b:1', beyond, new IncrementalSnapshotScan(state));
+    from.sendSnapshot('b:1', beyond, new SnapshotScan(state));
     simulation.runUntil(() => receiver.chunks.length > 2, 5_000);
     state.apply(testWriteRecord('a41', { key: 'k1', value: '"changed"', stamp: 99 }));
     simulation.runUntil(() => receiver.lines.some((line) => line.startsWith('lost')), 5_000);
     const staged = emptyStagedSnapshot();
     for (const chunk of receiver.chunks) stageSnapshotChunk(staged, chunk);
-    expect(staged.header?.applied).toEqual(state.applied);
+    expect(staged.trailer?.applied).toEqual(state.applied);
     const table = new State().table;
     for (const each of staged.writes) table.apply(each);
     expect([table.get('k1')?.value, table.size]).toEqual(['"changed"', 40]);
@@ -100,7 +101,7 @@ describe('a snapshot transfer', () => {
 
   it('a transfer notifies both sides when a partition interrupts it', () => {
     const { simulation, sender, receiver, from } = linked();
-    from.sendSnapshot('b:1', beyond, new IncrementalSnapshotScan(largeState()));
+    from.sendSnapshot('b:1', beyond, new SnapshotScan(largeState()));
     simulation.runUntil(() => receiver.chunks.length > 2, 5_000);
     simulation.partition(['a'], ['b']);
     simulation.runUntil(() => sender.lines.length > 2 && receiver.lines.length > 3, 20_000);
@@ -111,7 +112,7 @@ describe('a snapshot transfer', () => {
   it("a transfer applies backpressure while the receiver's disk is busy", () => {
     const { simulation, sender, receiver, from, to } = linked();
     receiver.room = false;
-    from.sendSnapshot('b:1', beyond, new IncrementalSnapshotScan(largeState()));
+    from.sendSnapshot('b:1', beyond, new SnapshotScan(largeState()));
     simulation.runFor(5_000);
     const waiting = receiver.chunks.length;
     expect(sender.lines).toEqual(['up b:1']);
@@ -143,7 +144,7 @@ describe('a snapshot transfer', () => {
   it('a transfer is aborted when the receiver stalls, since it blocks tombstone collection', () => {
     const { simulation, sender, receiver, from } = linked();
     receiver.room = false;
-    from.sendSnapshot('b:1', beyond, new IncrementalSnapshotScan(largeState()));
+    from.sendSnapshot('b:1', beyond, new SnapshotScan(largeState()));
     simulation.runFor(limits.snapshotStallMs - 1_000);
     expect(sender.lines).toEqual(['up b:1']);
     simulation.runFor(2_000);
@@ -154,7 +155,7 @@ describe('a snapshot transfer', () => {
   it('a transfer delivers no chunks when the receiver declines it', () => {
     const { simulation, sender, receiver, from } = linked();
     receiver.wants = false;
-    from.sendSnapshot('b:1', beyond, new IncrementalSnapshotScan(largeState()));
+    from.sendSnapshot('b:1', beyond, new SnapshotScan(largeState()));
     simulation.runUntil(() => sender.lines.length > 1, 5_000);
     expect(sender.lines).toEqual(['up b:1', 'sent b:1']);
     expect([receiver.chunks, receiver.lines]).toEqual([[], ['up a:1', 'begins a:1 5']]);
@@ -162,7 +163,7 @@ describe('a snapshot transfer', () => {
 
   it('a transfer ends at once when the peer is not connected', () => {
     const { simulation, sender, from } = linked();
-    from.sendSnapshot('c:1', beyond, new IncrementalSnapshotScan(new State()));
+    from.sendSnapshot('c:1', beyond, new SnapshotScan(new State()));
     simulation.runFor(1);
     expect(sender.lines).toEqual(['up b:1', 'sent c:1']);
   });

@@ -2,18 +2,15 @@ import type { Connection, ConnectionHandlers, Host, Timer } from '../../../found
 import { drive, HoldfastError, must, type Observe } from '../../../foundation/std/index.ts';
 import { type MessageTraces, parseAddress } from '../../../network/link/index.ts';
 import { AppendQueue, DiskHealth, type Journal } from '../../journal/index.ts';
-import type {
-  CausalStoreRequest,
-  CausalStoreResult,
-  QuarantinedWrites,
-  ReplicaEffect,
-  ReplicaEvent,
-  ViewChangeResult,
-} from '../core/events.ts';
-import { timestampTicksPerMs } from '../core/ledger.ts';
-import { versionOf } from '../core/record.ts';
+import { stampTicksPerMs } from '../core/data/clock.ts';
+import { versionOf } from '../core/data/record.ts';
+import type { Page } from '../core/data/sorted-keys.ts';
+import type { ReplicaEffect } from '../core/effects.ts';
+import type { CausalStoreRequest, ReplicaEvent } from '../core/events.ts';
+import { describeExclusion } from '../core/membership/exclusion.ts';
 import type { CausalReplicaCore } from '../core/replica.ts';
-import type { Page } from '../core/sorted-keys.ts';
+import type { CausalStoreResult, ViewChangeResult } from '../core/results.ts';
+import type { QuarantinedWrites } from '../legacy/quarantine.ts';
 import { saveQuarantine } from '../legacy/quarantine-file.ts';
 import { limits } from '../limits.ts';
 import { decodeToken, encodeCausalToken } from '../token.ts';
@@ -42,6 +39,8 @@ export interface CausalStoreDependencies {
   /** Size of the snapshot that the journal started from. */
   readonly snapshotBytes: number;
   readonly folder: string | undefined;
+  /** Writes that 0.8.0 or earlier quarantined, and that are not in a file yet. */
+  readonly quarantines: readonly QuarantinedWrites[];
   readonly address: string;
   readonly name: string | undefined;
   readonly session: string;
@@ -64,6 +63,7 @@ export class CausalStore {
   readonly #disk = new DiskHealth(limits.flushOverdueMs);
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
+  #unsavedQuarantines = 0;
   #isClosed = false;
 
   constructor(parts: CausalStoreDependencies) {
@@ -91,6 +91,7 @@ export class CausalStore {
         clock: host.clock,
         journal,
         ledger,
+        mustWait: () => replica.parts.snapshotReceiver.isReceiving || this.#unsavedQuarantines > 0,
         snapshotBytes,
         failed,
         scanned,
@@ -101,7 +102,7 @@ export class CausalStore {
       host,
       address,
       name: parts.name,
-      startStamp: () => replica.startStamp,
+      startStamp: () => replica.parts.ownRemoval.startStamp,
       session,
       clusterKey,
       traces,
@@ -116,13 +117,13 @@ export class CausalStore {
         message: (from, kind, payload) => this.#do({ type: 'message', from, kind, payload }),
         snapshotBegins: (incoming) => {
           this.#do({ type: 'snapshot-begins', incoming });
-          return replica.isTaking(incoming);
+          return replica.parts.snapshotReceiver.isIncoming(incoming);
         },
         canStage: () => (journal?.queuedBytes ?? 0) < limits.stageQueueBytesMax,
         snapshotChunk: (incoming, chunk) => this.#do({ type: 'snapshot-chunk', incoming, chunk }),
         snapshotLost: (incoming) => this.#do({ type: 'snapshot-lost', incoming }),
         snapshotSent: (to, scan) => this.#do({ type: 'snapshot-sent', to, scan }),
-        nextRecords: (peer) => replica.exchange.nextRecords(peer),
+        nextBatch: (peer) => replica.parts.recordSender.nextBatchFor(peer),
         behind: (peer) => this.#do({ type: 'peer-behind', address: peer }),
       },
     });
@@ -132,7 +133,7 @@ export class CausalStore {
   start(): void {
     this.#do({ type: 'start' });
     this.#keepLinks();
-    for (const quarantine of this.#replica.ledger.quarantines) this.#saveQuarantine(quarantine);
+    for (const quarantine of this.#parts.quarantines) this.#saveQuarantine(quarantine);
   }
 
   /** The core, for checkers and metrics. It must not be changed. */
@@ -146,7 +147,7 @@ export class CausalStore {
    */
   get(request: KeyRequest, done: (result: StoreResult) => void): void {
     const token = decodeToken(request.token, this.#group);
-    const result = token === 'unknown' ? undefined : this.#replica.clients.read(request.key, token);
+    const result = token === 'unknown' ? undefined : this.#replica.parts.requests.read(request.key, token);
     if (result !== undefined) done(this.#resultOf(result));
     else this.#request({ kind: 'get', key: request.key, token, id: done });
   }
@@ -198,7 +199,7 @@ export class CausalStore {
     const write = this.#replica.ledger.state.table.get(key);
     if (write === undefined) return undefined;
     const { stamp, origin: life, sequence } = versionOf(write);
-    return { value: write.value ?? null, writtenMs: stamp / timestampTicksPerMs, life, sequence };
+    return { value: write.value ?? null, writtenMs: stamp / stampTicksPerMs, life, sequence };
   }
 
   /** Returns the version vector: how many records of each incarnation have taken effect here. */
@@ -213,7 +214,8 @@ export class CausalStore {
 
   /** The live members. `problem` says why this replica takes no part, if so, and what to do. */
   status(): { readonly view: readonly string[]; readonly problem: string | undefined } {
-    const problem = this.#disk.problem ?? this.#replica.exclusion ?? this.#copyProblem;
+    const { peers, ownRemoval } = this.#replica.parts;
+    const problem = this.#disk.problem ?? describeExclusion(peers, ownRemoval) ?? this.#copyProblem;
     return { view: this.view(), problem };
   }
 
@@ -222,7 +224,7 @@ export class CausalStore {
    * wait, and may be refused.
    */
   get isReady(): boolean {
-    return !this.#replica.clients.awaitsFirstCopy && !this.#disk.isOverdue;
+    return !this.#replica.parts.requests.awaitsFirstCopy && !this.#disk.isOverdue;
   }
 
   /** The size of the store, as it counts towards `quotaBytes`. */
@@ -265,7 +267,7 @@ export class CausalStore {
   }
 
   get #copyProblem(): string | undefined {
-    const isBlocked = this.#replica.clients.awaitsFirstCopy && this.#parts.journal?.isFull === true;
+    const isBlocked = this.#replica.parts.requests.awaitsFirstCopy && this.#parts.journal?.isFull === true;
     return isBlocked ? 'This replica needs more free disk space for its copy of the data.' : undefined;
   }
 
@@ -290,13 +292,13 @@ export class CausalStore {
         this.#disk.appended();
         this.#appends.append(effect.bytes);
         break;
-      case 'answer':
+      case 'respond':
         // A replay must show a write before its acknowledgement.
         this.#parts.host.messages?.readStates();
-        (effect.id as (result: StoreResult) => void)(this.#resultOf(effect.answer));
+        (effect.id as (result: StoreResult) => void)(this.#resultOf(effect.result));
         break;
-      case 'view-answer':
-        (effect.id as (result: ViewChangeResult) => void)(effect.answer);
+      case 'respond-to-view-change':
+        (effect.id as (result: ViewChangeResult) => void)(effect.result);
         this.#keepLinks();
         break;
       case 'send':
@@ -305,8 +307,8 @@ export class CausalStore {
       case 'send-snapshot':
         this.#peers?.sendSnapshot(effect.to, effect.head, effect.scan);
         break;
-      case 'cut-off':
-        this.#peers?.cutOff(effect.peer);
+      case 'disconnect':
+        this.#peers?.disconnect(effect.peer);
         break;
       case 'report':
         this.#parts.observe(effect.report);
@@ -340,12 +342,16 @@ export class CausalStore {
   #saveQuarantine(quarantine: QuarantinedWrites): void {
     const { host, folder, observe } = this.#parts;
     observe({ type: 'quarantined', writes: quarantine.writes.length });
+    this.#unsavedQuarantines++;
     saveQuarantine(quarantine, {
       host,
       folder: must(folder, 'the folder of the journal'),
       isClosed: () => this.#isClosed,
       onFirstFailure: (message) => observe({ type: 'quarantine-failed', message }),
-      onSaved: () => this.#do({ type: 'quarantine-kept', origin: quarantine.origin }),
+      onSaved: () => {
+        this.#unsavedQuarantines--;
+        this.#do({ type: 'quarantine-kept', origin: quarantine.origin });
+      },
     });
   }
 }

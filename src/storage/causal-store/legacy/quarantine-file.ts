@@ -1,6 +1,6 @@
 import type { Disk, Host } from '../../../foundation/host/index.ts';
-import type { QuarantinedWrites } from '../core/events.ts';
 import { causalStoreLimits } from './limits.ts';
+import type { QuarantinedWrites } from './quarantine.ts';
 
 export interface QuarantineSaving {
   readonly host: Host;

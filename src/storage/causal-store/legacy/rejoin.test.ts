@@ -1,14 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { versionOf } from '../core/record.ts';
+import { versionOf } from '../core/data/record.ts';
+import { State } from '../core/data/state.ts';
+import { SnapshotScan } from '../core/snapshots/scan.ts';
+import { emptyStagedSnapshot, type StagedSnapshot, stageSnapshotChunk } from '../core/snapshots/staged.ts';
 import {
-  emptyStagedSnapshot,
-  IncrementalSnapshotScan,
-  type StagedSnapshot,
-  stageSnapshotChunk,
-} from '../core/scan.ts';
-import { State } from '../core/state.ts';
-import {
-  incarnationStartRecord,
+  openingRecord,
   parseRecordIdListShorthand,
   parseRecordIdShorthand,
   parseVersionVector,
@@ -31,15 +27,15 @@ const becomes = {
 /** Returns the peers' state as a staged snapshot. */
 function snapshotOf(state: State): StagedSnapshot {
   const staged = emptyStagedSnapshot();
-  stageSnapshotChunk(staged, new IncrementalSnapshotScan(state).next() ?? Buffer.alloc(0));
+  stageSnapshotChunk(staged, new SnapshotScan(state).next() ?? Buffer.alloc(0));
   return staged;
 }
 
 /** Returns the state that both sides share: one key written by b, and the first record of a. */
 function common(): State {
   const state = new State();
-  state.apply(incarnationStartRecord('b1', { stamp: 1 }));
-  state.apply(incarnationStartRecord('a1', { node: was.node, start: 2, stamp: 1 }));
+  state.apply(openingRecord('b1', { stamp: 1 }));
+  state.apply(openingRecord('a1', { node: was.node, start: 2, stamp: 1 }));
   state.apply(testWriteRecord('b2', { key: 'k', stamp: 10 }));
   return state;
 }

@@ -1,23 +1,23 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Quarantined } from '../core/events.ts';
-import { mergeSnapshotTrailer } from '../core/header.ts';
-import type { RejoiningReplicaIdentity, ReplicaIdentity } from '../core/notes.ts';
 import {
-  type CausalRecordId,
   compareVersions,
-  type IncarnationStartRecord,
+  type Opening,
+  type RecordId,
   type StoreRecord,
   versionOf,
   type Write,
-} from '../core/record.ts';
-import type { StagedSnapshot } from '../core/scan.ts';
-import { State } from '../core/state.ts';
+} from '../core/data/record.ts';
+import { State } from '../core/data/state.ts';
 import {
   advanceVersionVector,
   versionVectorEntryOf,
   versionVectorIncludesRecord,
   versionVectorToRecordIds,
-} from '../core/vector.ts';
+} from '../core/data/vector.ts';
+import type { RejoiningReplicaIdentity, ReplicaIdentity } from '../core/durable/notes.ts';
+import type { StagedSnapshot } from '../core/snapshots/staged.ts';
+import { mergeSnapshotTrailer } from '../core/snapshots/trailer.ts';
+import type { Quarantined } from './quarantine.ts';
 
 export interface ReplicaRejoinPlan {
   readonly state: State;
@@ -42,23 +42,23 @@ export function planReplicaRejoin(
   was: ReplicaIdentity,
   becomes: RejoiningReplicaIdentity & { group: number },
 ): ReplicaRejoinPlan {
-  const header = must(staged.header, 'the end of a published snapshot');
+  const trailer = must(staged.trailer, 'the end of a published snapshot');
   const state = new State();
   for (const write of staged.writes) state.table.apply(write);
-  mergeSnapshotTrailer(state, header);
+  mergeSnapshotTrailer(state, trailer);
 
   const again: Write[] = [];
   const quarantined: Quarantined[] = [];
-  for (const write of surplusOf(old, header.applied)) {
-    const verdict = resolveStaleWrite(write, state.table.get(write.key), header.horizon);
+  for (const write of surplusOf(old, trailer.applied)) {
+    const verdict = resolveStaleWrite(write, state.table.get(write.key), trailer.horizon);
     if (verdict === 'wins') again.push(write);
     else if (verdict === 'undecidable') quarantined.push(setAside(write));
   }
 
   const { origin } = becomes;
-  const stampMax = Math.max(becomes.stamp, old.stampMax + 1, header.stampMax + 1);
-  const abandons = abandonedBy(old, was, header.applied);
-  const opening: IncarnationStartRecord = {
+  const stampMax = Math.max(becomes.stamp, old.stampMax + 1, trailer.stampMax + 1);
+  const abandons = abandonedBy(old, was, trailer.applied);
+  const opening: Opening = {
     kind: 'opening',
     group: becomes.group,
     origin,
@@ -70,7 +70,7 @@ export function planReplicaRejoin(
     address: becomes.address,
     leaves: becomes.leaves,
     abandons,
-    vouches: vouchedBy(old, header.applied, abandons),
+    vouches: vouchedBy(old, trailer.applied, abandons),
     handsIn: again.length,
   };
   const records: StoreRecord[] = [opening];
@@ -112,7 +112,7 @@ function vouchedBy(
   old: State,
   covered: ReadonlyMap<string, number>,
   abandons: readonly string[],
-): readonly CausalRecordId[] {
+): readonly RecordId[] {
   const upTo = new Map<string, number>();
   const vouch = (origin: string, sequence: number): void => {
     if (sequence > versionVectorEntryOf(covered, origin) && !abandons.includes(origin))

@@ -7,7 +7,7 @@ import {
   type SimulatedHost,
   type Simulation,
 } from '../../../verification/simulator/index.ts';
-import type { StoreRecord } from '../core/record.ts';
+import type { StoreRecord } from '../core/data/record.ts';
 import {
   type CausalStore,
   type CausalStoreOptions,
@@ -205,7 +205,11 @@ export class CausalStoreTestCluster {
           this.events.push({ atMs: this.nowMs, host: name, ...event });
           this.simulation.note(name, event.type, JSON.stringify(event));
         },
-        watch: { applying: (record) => this.onApplying(name, record), collected: () => {} },
+        watch: {
+          applying: (record) => this.onApplying(name, record),
+          collected: () => {},
+          stepped: (replica) => replica.assertInvariants(),
+        },
         ...this.#options.store,
       },
       (opened) => {

@@ -1,6 +1,9 @@
 import { drive } from '../../../foundation/std/index.ts';
-import type { CausalStoreResult, ReplicaEffect, ReplicaEvent, Report } from '../core/events.ts';
+import type { ReplicaEffect } from '../core/effects.ts';
+import type { ReplicaEvent } from '../core/events.ts';
 import { CausalReplicaCore } from '../core/replica.ts';
+import type { Report } from '../core/reports.ts';
+import type { CausalStoreResult } from '../core/results.ts';
 import { limits } from '../limits.ts';
 import { replicaMessageKinds } from '../messages.ts';
 
@@ -40,9 +43,16 @@ export class ManuallySteppedReplicaNetwork {
     const newId = (): string => (++ids).toString(16).padStart(16, '0');
     for (const address of addresses) {
       const { causalWaitMs, antiEntropyMs } = limits;
-      const options = { address, list: addresses, group: 0, causalWaitMs, antiEntropyMs, seed: 1, newId };
+      const options = {
+        address,
+        initialMembers: addresses,
+        group: 0,
+        causalWaitMs,
+        antiEntropyMs,
+        seed: 1,
+        newId,
+      };
       const replica = new CausalReplicaCore(options);
-      replica.ledger.recovered();
       this.#replicas.set(address, replica);
       this.#steps.set(
         address,
@@ -70,13 +80,21 @@ export class ManuallySteppedReplicaNetwork {
 
   /** Reports to both sides that their link is up. */
   link(one: string, two: string): void {
-    this.do(one, { type: 'peer-up', address: two, startStamp: this.replica(two).startStamp });
-    this.do(two, { type: 'peer-up', address: one, startStamp: this.replica(one).startStamp });
+    this.do(one, {
+      type: 'peer-up',
+      address: two,
+      startStamp: this.replica(two).parts.ownRemoval.startStamp,
+    });
+    this.do(two, {
+      type: 'peer-up',
+      address: one,
+      startStamp: this.replica(one).parts.ownRemoval.startStamp,
+    });
   }
 
   /** Takes the next batch of records for a peer from its sender, as a link with spare capacity would. */
   pump(from: string, to: string): Message | undefined {
-    const payload = this.replica(from).exchange.nextRecords(to);
+    const payload = this.replica(from).parts.recordSender.nextBatchFor(to);
     if (payload === undefined || payload === 'too-far-behind') return undefined;
     return { from, to, kind: replicaMessageKinds.records, payload };
   }
@@ -111,8 +129,8 @@ export class ManuallySteppedReplicaNetwork {
   #run(at: string, effect: ReplicaEffect): void {
     if (effect.type === 'append') this.undurable.set(at, (this.undurable.get(at) ?? 0) + 1);
     else if (effect.type === 'send') this.messages.push({ ...effect, from: at });
-    else if (effect.type === 'answer') this.answers.set(effect.id, effect.answer);
+    else if (effect.type === 'respond') this.answers.set(effect.id, effect.result);
     else if (effect.type === 'report') this.reports.push({ ...effect.report, at });
-    else if (effect.type === 'cut-off') this.cutOff.push({ at, peer: effect.peer });
+    else if (effect.type === 'disconnect') this.cutOff.push({ at, peer: effect.peer });
   }
 }

@@ -1,18 +1,22 @@
 // The real journalled state, without members, links or time. A replica collects whenever it likes, which is
 // worse than anything that removals across partitions can cause.
+
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement } from '../../../foundation/std/testing/index.ts';
-import { JournaledReplicaState } from '../core/ledger.ts';
-import { compareVersions, type Write } from '../core/record.ts';
-import { IncrementalSnapshotScan } from '../core/scan.ts';
-import type { State } from '../core/state.ts';
-import { dominatesVector, versionVectorToRecordIds } from '../core/vector.ts';
-import { incarnationStartRecord } from './records.ts';
+import { compareVersions, type Write } from '../core/data/record.ts';
+import type { State } from '../core/data/state.ts';
+import { dominatesVector, versionVectorToRecordIds } from '../core/data/vector.ts';
+import { Ledger } from '../core/durable/ledger.ts';
+import { JournalReplay } from '../core/replay.ts';
+import { SnapshotScan } from '../core/snapshots/scan.ts';
+import { SnapshotStaging } from '../core/snapshots/staging.ts';
+import { openingRecord } from './records.ts';
 
 export class ModelReplica {
   journal: Uint8Array[] = [];
   readonly #newId: () => string;
-  #ledger!: JournaledReplicaState;
+  #ledger!: Ledger;
+  #staging!: SnapshotStaging;
   #undurable = 0;
 
   constructor(newId: () => string) {
@@ -58,13 +62,14 @@ export class ModelReplica {
       this.journal.push(bytes);
       this.#undurable++;
     };
-    this.#ledger = new JournaledReplicaState({ group: 0, append });
-    for (const bytes of this.journal) this.#ledger.replay(bytes);
-    this.#ledger.recovered();
+    const recovered = new JournalReplay(0);
+    for (const bytes of this.journal) recovered.entry(bytes);
+    this.#ledger = new Ledger({ group: 0, append, recovered });
+    this.#staging = new SnapshotStaging(this.#ledger);
 
     const origin = this.#newId();
     this.#ledger.begin({ node: origin, start: 1, origin, address: 'a:1' }, undefined);
-    this.#ledger.write({ ...incarnationStartRecord('a1', { node: origin }), origin });
+    this.#ledger.write({ ...openingRecord('a1', { node: origin }), origin });
     this.#sync();
   }
 
@@ -72,7 +77,7 @@ export class ModelReplica {
     const { own, ownSequence } = this.#ledger;
     const write: Write = {
       ...{ kind: 'write', group: 0, origin: own.origin, sequence: ownSequence + 1, first: undefined },
-      stamp: this.#ledger.nextStamp(wallMs),
+      stamp: this.#ledger.clock.next(wallMs),
       dependencies: versionVectorToRecordIds(this.state.applied),
       key,
       value,
@@ -86,7 +91,7 @@ export class ModelReplica {
     const { claims, table, applied } = this.state;
     claims.restore(applied);
     table.collect(applied);
-    this.#ledger.intake.log.trim(applied);
+    this.#ledger.delivery.log.trim(applied);
   }
 
   /** Takes at most `recordsMax` records, or a snapshot, as a pull would. */
@@ -97,41 +102,44 @@ export class ModelReplica {
     const lacksStable = !dominatesVector(this.state.applied, claims.stable);
     if (!lacksStable && this.#takeMissing(sender, recordsMax)) return;
 
-    this.#stage(new IncrementalSnapshotScan(sender.state));
-    this.#ledger.publishWhole({ mark: this.#newId(), keepsList: true });
+    this.#stage(new SnapshotScan(sender.state));
+    this.#staging.commitWhole({ mark: this.#newId(), keepsInitialMembers: true });
     this.#sync();
   }
 
   /** Returns false if the whole state is needed. */
   #takeMissing(sender: ModelReplica, recordsMax: number): boolean {
-    const { log, accepted } = sender.#ledger.intake;
+    const { log, accepted } = sender.#ledger.delivery;
     const start = log.positionFor(accepted, this.state.applied);
     if (start === undefined) {
-      this.#stage(new IncrementalSnapshotScan(sender.state, { beyond: new Map(this.state.applied) }));
-      const isEnough = this.#ledger.isStagedPartEnough;
-      if (isEnough) this.#ledger.publishPart();
-      else this.#ledger.abandonStage();
+      this.#stage(new SnapshotScan(sender.state, { beyond: new Map(this.state.applied) }));
+      const isEnough = this.#staging.isPartialEnough;
+      if (isEnough) this.#staging.commitPartial();
+      else this.#staging.discard();
       this.#sync();
       return isEnough;
     }
 
     for (let position = start; position < Math.min(log.end, start + recordsMax); position++) {
-      const result = this.#ledger.take(log.at(position));
+      const result = this.#ledger.receive(log.at(position));
       this.#sync();
       if (result === 'late') return false;
     }
     return true;
   }
 
-  #stage(scan: IncrementalSnapshotScan): void {
-    this.#ledger.beginStage();
+  #stage(scan: SnapshotScan): void {
+    this.#staging.begin();
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
-      this.#ledger.stage(chunk, Number.MAX_SAFE_INTEGER);
+      this.#staging.add(chunk, Number.MAX_SAFE_INTEGER);
     }
   }
 
   #sync(): void {
-    for (; this.#undurable > 0; this.#undurable--) this.#ledger.settle();
+    for (; this.#undurable > 0; this.#undurable--) {
+      const entry = this.#ledger.applyNextDurable();
+      if (entry.kind === 'install') this.#staging.install(entry.note);
+    }
   }
 }
 

@@ -6,16 +6,16 @@ import {
   randomText,
 } from '../../../foundation/std/testing/index.ts';
 import type {
-  CausalRecordId,
+  Claim,
   EncodedRecord,
-  IncarnationStartRecord,
   MemberChange,
-  ReplicaProgressReportRecord,
+  Opening,
+  RecordId,
   StoreRecord,
   Write,
   WriteVersion,
-} from '../core/record.ts';
-import { type VersionVector, versionVectorIncludesRecord } from '../core/vector.ts';
+} from '../core/data/record.ts';
+import { type VersionVector, versionVectorIncludesRecord } from '../core/data/vector.ts';
 import { encodeCausalRecord } from '../wire.ts';
 
 /** Returns the incarnation id or node id that a single hexadecimal digit abbreviates in tests. */
@@ -24,14 +24,14 @@ export function testNodeIdFromHexDigit(letter: string): string {
 }
 
 /** Parses text such as `a1 b2` into record ids. */
-export function parseRecordIdListShorthand(text: string): CausalRecordId[] {
+export function parseRecordIdListShorthand(text: string): RecordId[] {
   return text
     .split(' ')
     .filter((word) => word !== '')
     .map(parseRecordIdShorthand);
 }
 
-export function parseRecordIdShorthand(word: string): CausalRecordId {
+export function parseRecordIdShorthand(word: string): RecordId {
   return { origin: testNodeIdFromHexDigit(word.slice(0, 1)), sequence: Number(word.slice(1)) };
 }
 
@@ -59,18 +59,11 @@ export function testWriteRecord(word: string, { after = '', ...rest }: Rest<Writ
   };
 }
 
-export function testReplicaProgressRecord(
-  word: string,
-  after: string,
-  isEcho = false,
-): ReplicaProgressReportRecord {
+export function claimRecord(word: string, after: string, isEcho = false): Claim {
   return { ...head(word, after), kind: 'claim', isEcho };
 }
 
-export function incarnationStartRecord(
-  word: string,
-  { after = '', ...rest }: Rest<IncarnationStartRecord> = {},
-): IncarnationStartRecord {
+export function openingRecord(word: string, { after = '', ...rest }: Rest<Opening> = {}): Opening {
   const { origin } = parseRecordIdShorthand(word);
   return {
     ...head(word, after),
@@ -149,7 +142,7 @@ function randomAddress(prng: Prng): string {
   return `r${prng.below(10)}:${1 + prng.below(65_535)}`;
 }
 
-export function randomRecordId(prng: Prng): CausalRecordId {
+export function randomRecordId(prng: Prng): RecordId {
   return { origin: randomId(prng), sequence: 1 + randomNumber(prng, 2 ** 40) };
 }
 
@@ -157,6 +150,6 @@ function randomVersion(prng: Prng, stampMax: number): WriteVersion {
   return { stamp: prng.below(2) * Math.floor(stampMax / 2), ...randomRecordId(prng) };
 }
 
-export function versionVectorIncludesAll(vector: VersionVector, dots: Iterable<CausalRecordId>): boolean {
+export function versionVectorIncludesAll(vector: VersionVector, dots: Iterable<RecordId>): boolean {
   return [...dots].every((dot) => versionVectorIncludesRecord(vector, dot));
 }

@@ -74,8 +74,7 @@ function cutLink(): string {
   );
   cut.mend();
   const r3 = story.cluster.store('r3').replica;
-  const isHeard = (): boolean =>
-    [...r3.exchange.peers].every(({ silentSinceMs }) => silentSinceMs === undefined);
+  const isHeard = (): boolean => [...r3.parts.peers].every(({ connection }) => connection.state === 'live');
   story.until(isHeard, 'contact');
   story.tell('r3 has heard both again, and still has apple');
   ann.get('r3', 'fruit');

@@ -1,5 +1,5 @@
 import type { Partition } from '../../../verification/simulator/index.ts';
-import type { StoreRecord } from '../core/record.ts';
+import type { StoreRecord } from '../core/data/record.ts';
 import { decodeToken, type StoreResult } from '../index.ts';
 import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf } from './cluster.ts';
 
