@@ -27,6 +27,8 @@ export interface LeaderClientOptions {
 export interface LeaderRequest {
   readonly method: 'GET' | 'PUT' | 'POST';
   readonly path: string;
+  /** As in `calls.request`: with the template of `path`, the request uses a link where one is offered. */
+  readonly route?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly json?: unknown;
   /** The timeout for the whole request, including failovers. The default is 10 s. */
@@ -168,12 +170,13 @@ export class LeaderClient {
     pending.sending = sending;
     const { signal } = sending;
 
-    const { method, path, json, description } = request;
+    const { method, path, route, json, description } = request;
     const headers = { ...this.#headers, ...request.headers };
     const timeoutMs = Math.max(1, deadlineMs - this.#options.host.clock.nowMs());
     const options = {
       method,
       path,
+      route,
       json,
       headers,
       timeoutMs,

@@ -78,11 +78,12 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    */
   readonly handleMessage: HandleMessage;
   /**
-   * @internal Also serves these endpoints to typed clients over links, by way of `acceptConnections`.
-   * Gateways may use the links too if the definition's `http` is `unwrappedHttp` itself, because no hook is
-   * bypassed then.
+   * @internal Also serves these endpoints over links. Gateways may use the links too if the definition's
+   * `http` is `unwrappedHttp` itself, because no hook is bypassed then.
    */
   serveOverLink?(endpoints: readonly Endpoint[], unwrappedHttp?: ServiceDefinition['http']): Promise<void>;
+  /** @internal The `host:port` at which the links of `serveOverLink` can be dialled, once they can. */
+  linkAddress?(): string | undefined;
   /**
    * @internal Serves simple, well-formed requests for these routes without Fastify, and so without its hooks.
    */

@@ -32,6 +32,7 @@ export { acceptBodies } from './http/body.ts';
 export { compressResponses, decompressBody } from './http/compression.ts';
 export { EventStreams, formatEvent, startEventStream } from './http/event-stream.ts';
 export { mount } from './http/mount.ts';
+export { serveRoutes } from './http/serve-routes.ts';
 export {
   type MessageStreamLine,
   messageStreamPath,
@@ -65,6 +66,7 @@ export type {
   HttpFront,
   MakeFront,
 } from './requests/front.ts';
+export type { JsonRoute, JsonRouteRequest, JsonRouteResponse } from './requests/routes.ts';
 export type { ForwardGrpc } from './requests/serving.ts';
 export {
   isLoopback,

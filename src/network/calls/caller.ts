@@ -66,6 +66,12 @@ export interface RequestOptions extends ResponsePreferences {
   /** Sent as a JSON body; not together with `body`. */
   readonly json?: unknown;
   readonly signal?: AbortSignal | undefined;
+  /**
+   * The template of `path`, such as `/orders/:id`, if the service has that route from `serveRoutes`. The call
+   * then uses a link where the instance offers one. Giving up a write that has a `signal` resets that link,
+   * so that the handler notices.
+   */
+  readonly route?: string | undefined;
   /** The request this call belongs to; by default the one being handled. */
   readonly context?: CallContext | undefined;
   /** @internal Replaces `callTimeoutMs` for a call with no `timeoutMs` and no inherited deadline. */

@@ -35,6 +35,7 @@ import { loadUndiciPoolClass } from './http/undici.ts';
 import { limits } from './limits.ts';
 import { LinkConnections } from './link/connections.ts';
 import { LinkExchange } from './link/exchange.ts';
+import { linkOptionsOfRoutedRequest } from './link/routed-request.ts';
 import type { UpstreamPolicy } from './policy.ts';
 import { checkPerCallLimits, checkUpstreamPolicies } from './policy-check.ts';
 import { attemptHeaderNames, mergeHeaders } from './propagation.ts';
@@ -84,7 +85,8 @@ class ProcessCalls implements Calls, TransportCallStarter {
       const { request, call } = this.#prepareHttp(service, options);
       const http = new HttpExchange(this.#pools, request, resolve, reject);
       const links = this.#links;
-      this.start(service, links && options.link ? new LinkExchange(links, http, options.link) : http, call);
+      const link = options.link ?? linkOptionsOfRoutedRequest(options);
+      this.start(service, links && link ? new LinkExchange(links, http, link) : http, call);
     });
   }
 

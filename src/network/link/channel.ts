@@ -64,6 +64,8 @@ export class FrameChannel implements ConnectionHandlers {
     readonly dialled: boolean;
     /** The peer's address, if already known. */
     readonly address: string | undefined;
+    /** Sent before the magic. */
+    readonly preface?: Uint8Array | undefined;
     readonly user: FrameChannelListener;
     /** Called before input from the connection is processed. */
     readonly onInput: () => void;
@@ -81,6 +83,7 @@ export class FrameChannel implements ConnectionHandlers {
     const disturbance = (): Disturbance | undefined => this.#disturbance();
     this.#inward = new Lane(this.#host.clock, disturbance);
     this.#outward = new Lane(this.#host.clock, disturbance);
+    if (options.preface !== undefined) this.out.put(options.preface);
     this.out.put(magic);
   }
 

@@ -15,6 +15,7 @@ export interface LinkHandshakeTrackerOptions {
   readonly session: string;
   readonly hello: () => Uint8Array;
   readonly checkHello: LinkHandshakeOptions['checkHello'];
+  readonly prefaceFor: ((address: string) => Uint8Array | undefined) | undefined;
   readonly mac: LinkHandshakeOptions['mac'];
   readonly versions: { readonly min: number; readonly max: number } | undefined;
   readonly seen: (address: string, session: string) => number;
@@ -105,6 +106,7 @@ export class LinkHandshakeTracker {
       limits,
       dialled: expected !== undefined,
       address: expected,
+      preface: expected === undefined ? undefined : this.#options.prefaceFor?.(expected),
       user: pending,
       onInput,
       onGone: (gone) => {

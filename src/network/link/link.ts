@@ -44,6 +44,11 @@ export interface Link {
    * nothing. A later `connect`, or a dial by the peer, creates a new link. Closing twice does nothing.
    */
   close(): void;
+  /**
+   * @internal Resets the current connection, and discards whatever has not been sent. The link goes down, and
+   * is dialled again.
+   */
+  reset?(): void;
 }
 
 /** The identity of the peer while a link is up. */

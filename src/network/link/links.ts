@@ -39,6 +39,8 @@ export interface LinksOptions {
   readonly observe?: Observe<LinkEvent> | undefined;
   /** @internal Without it, the messages are left out of the process's message record. */
   readonly describe?: DescribeLinkMessage | undefined;
+  /** @internal Returns bytes that are sent before the magic when this address is dialled. */
+  readonly prefaceFor?: ((address: string) => Uint8Array | undefined) | undefined;
   /** The supported protocol versions. Only tests override the defaults from wire.ts. */
   readonly versions?: { readonly min: number; readonly max: number } | undefined;
 }
@@ -81,6 +83,7 @@ export class Links {
       versions,
       hello: hello ?? (() => new Uint8Array(0)),
       checkHello: options.checkHello,
+      prefaceFor: options.prefaceFor,
       mac: clusterKey === undefined ? undefined : (bytes) => hmacs(clusterKey, bytes),
       seen: (peer, incarnation) => lastSeenConnectionNumber(this.#links.get(peer)?.seen, incarnation),
       owner: {

@@ -127,6 +127,18 @@ export class PeerLink implements Link {
     });
   }
 
+  reset(): void {
+    const session = this.#open;
+    if (session === undefined) return;
+
+    const reason: DownReason = { kind: 'lost', message: 'The connection was reset here.' };
+    session.drop(reason);
+    // Callbacks are deferred, as in `close`.
+    this.#options.clock.setTimer(0, () => {
+      if (this.#open === session) this.#onSessionEnded(reason);
+    });
+  }
+
   /** Makes an authenticated connection the link. */
   stand(channel: FrameChannel, peer: PeerIdentity, number: number): void {
     const { clock, limits, listener, observe, heartbeatTimer, recorder } = this.#options;

@@ -4,7 +4,6 @@ import { type AssertionFailure, must } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Instance, InstanceState } from '../../../network/calls/index.ts';
 import { outsideRequestContext, serviceNameEchoMetadata } from '../../../network/calls/serving/index.ts';
-import { type AllowedCallers, everyService } from '../access/callers.ts';
 import { clusterKeyGuard } from '../access/key.ts';
 import { logClusterKeyChanges } from '../access/key-changes.ts';
 import type { Colocation } from '../colocation.ts';
@@ -33,6 +32,7 @@ import { ServiceDatabase } from '../storage/database.ts';
 import { createTracedMessageHandler } from '../telemetry/messages.ts';
 import { ServiceTelemetry } from '../telemetry/telemetry.ts';
 import { reportAssertionFailure } from './bugs.ts';
+import { acceptCallLinks } from './call-links.ts';
 import { type DrainDependencies, drainService } from './drain.ts';
 import { setInstanceEjected } from './ejection.ts';
 import { openGrpcTransport } from './grpc-transport.ts';
@@ -259,6 +259,7 @@ export class ServiceRuntime implements ColocatedService {
       await this.#definition.http?.(scope, context);
     });
     await app.ready();
+    if (this.#linkEndpoints !== undefined) acceptCallLinks(this.#linkEndpoints, listener, this.#serving);
   }
 
   #provided(config: unknown): Omit<ServiceContext, 'database'> {
@@ -280,12 +281,13 @@ export class ServiceRuntime implements ColocatedService {
       notificationRelay: colocation?.notificationRelay,
       acceptConnections: (magic, accept) => {
         if (colocation !== undefined) throw customProtocolNoRegistryError(this.name);
-        this.#acceptConnections(magic, this.#definition.allow?.connections, accept);
+        this.#acceptConnections(magic, accept);
       },
       acceptWebSockets: (accept) =>
         must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
       handleMessage: createTracedMessageHandler(host, this.#telemetry.requests),
       serveOverLink: (endpoints, unwrappedHttp) => this.#serveOverLink(endpoints, unwrappedHttp),
+      linkAddress: () => this.#linkEndpoints?.address,
       serveDirectly: (routes) => this.#serveDirectly(routes),
       setNotReady: (reason) => this.#state.setNotReady(reason),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
@@ -305,9 +307,8 @@ export class ServiceRuntime implements ColocatedService {
     const takesForwarded =
       unwrappedHttp === this.#definition.http && this.#definition.rewriteUrl === undefined;
     const { clusterKey } = this.#env;
-    const served = new LinkRpcServer(endpoints, { ...this.#serving, clusterKey, takesForwarded });
-    this.#linkEndpoints = served;
-    this.#acceptConnections(served.magic, everyService, served.accept.bind(served));
+    this.#linkEndpoints ??= new LinkRpcServer({ ...this.#serving, clusterKey });
+    this.#linkEndpoints.add(endpoints, { takesForwarded });
   }
 
   async #serveDirectly(routes: readonly DirectRoute[]): Promise<void> {
@@ -317,8 +318,9 @@ export class ServiceRuntime implements ColocatedService {
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
-  #acceptConnections(magic: Uint8Array, callers: AllowedCallers | undefined, accept: SocketAcceptor): void {
+  #acceptConnections(magic: Uint8Array, accept: SocketAcceptor): void {
     const { network } = this.#options.host;
+    const callers = this.#definition.allow?.connections;
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
     listener.speak(customProtocol({ magic, callers, accept, network, log: this.log }));
   }

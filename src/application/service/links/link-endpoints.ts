@@ -12,12 +12,11 @@ import {
 import { withPeerIdentity } from '../../../foundation/tls/index.ts';
 import {
   attemptHeader,
-  encodeLinkResponse,
   forwardingSupportMetadata,
   type LinkRequestFields,
   linkMessageKinds,
-  linkResponseTooLargeStatus,
   linkSupportMetadata,
+  prefacedLinkSupportMetadata,
   rpcLinkLimits,
   timeoutHeader,
 } from '../../../network/calls/serving/index.ts';
@@ -31,52 +30,60 @@ import {
 } from '../../../network/link/index.ts';
 import { callerCheck } from '../access/callers.ts';
 import { parseQueryString, pathParametersOf, prototypeKeyPattern } from '../requests/endpoint-router.ts';
-import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
+import type { Endpoint, EndpointRequest } from '../requests/endpoints.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
 import { GatewayLinkRequestServer, refuseForwardedRequest } from './forwarded-requests.ts';
 import { LinkDrainBarrier } from './link-delivery.ts';
+import { abandonWatchedCalls, ServedLinkCall } from './served-call.ts';
 
 export interface LinkRpcServerOptions extends ProtocolServerContext {
   readonly clusterKey: string | undefined;
-  /** Whether gateways may forward their clients' requests. */
-  readonly takesForwarded: boolean;
 }
 
 const empty = {};
 const typedHeaders = { accept: envelopeType };
 
 /**
- * Serves typed calls over links (persistent binary connections), whose handshake has already checked the
+ * Serves calls over links (persistent binary connections), whose handshake has already checked the
  * cluster key. Any unusual request is refused without being executed, and the caller resends it over HTTP, so
  * that error responses are produced in one place.
  */
 export class LinkRpcServer {
   readonly magic = linkMagic;
   /** The registry metadata that advertises link support. It is set once the endpoints have started. */
-  metadata: typeof linkSupportMetadata | undefined;
+  metadata: Readonly<Record<string, string>> | undefined;
+  /** Whether the port gives plain links to another protocol. */
+  needsPreface = false;
   readonly #options: LinkRpcServerOptions;
-  readonly #routes: ReadonlyMap<string, Endpoint>;
+  readonly #routes = new Map<string, Endpoint>();
   /**
    * Links are kept separately for each calling service, so that one caller cannot displace another's link.
    */
   readonly #links = new Map<string | undefined, Links>();
   readonly #delivery: LinkDrainBarrier;
-  readonly #forwarded: GatewayLinkRequestServer | undefined;
+  #forwarded: GatewayLinkRequestServer | undefined;
   /** The addresses and the caller of each accepted connection. */
   readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
   #registered: { readonly address: string; readonly session: string } | undefined;
   #isDraining = false;
 
-  constructor(endpoints: readonly Endpoint[], options: LinkRpcServerOptions) {
+  constructor(options: LinkRpcServerOptions) {
     this.#options = options;
-    const delivery = new LinkDrainBarrier(options);
-    this.#delivery = delivery;
-    if (options.takesForwarded)
-      this.#forwarded = new GatewayLinkRequestServer(endpoints, { ...options, delivery });
-    const served = endpoints.filter(({ needsHttp }) => !needsHttp);
-    this.#routes = new Map(
-      served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
-    );
+    this.#delivery = new LinkDrainBarrier(options);
+  }
+
+  get address(): string | undefined {
+    return this.#isDraining ? undefined : this.#registered?.address;
+  }
+
+  /** With `takesForwarded`, gateways may forward their clients' requests for these endpoints. */
+  add(endpoints: readonly Endpoint[], { takesForwarded }: { readonly takesForwarded: boolean }): void {
+    const serving = { ...this.#options, delivery: this.#delivery };
+    if (takesForwarded) this.#forwarded = new GatewayLinkRequestServer(endpoints, serving);
+
+    for (const endpoint of endpoints) {
+      if (!endpoint.needsHttp) this.#routes.set(`${endpoint.method} ${endpoint.path}`, guarded(endpoint));
+    }
   }
 
   /** `registered` is the address that callers dial. */
@@ -84,7 +91,9 @@ export class LinkRpcServer {
     const address = authorityOf(registered);
     const takesOnlyLocal = registered.port === 0;
     if (!takesOnlyLocal && readAddress(address) === undefined) return;
-    this.metadata = { ...linkSupportMetadata, ...(this.#forwarded && forwardingSupportMetadata) };
+
+    const support = this.needsPreface ? prefacedLinkSupportMetadata : linkSupportMetadata;
+    this.metadata = { ...support, ...(this.#forwarded && forwardingSupportMetadata) };
     this.#registered = { address, session };
   }
 
@@ -104,7 +113,13 @@ export class LinkRpcServer {
       if (kind !== linkMessageKinds.call || !this.#admit(link, payload, reply, socket))
         reply.refuse('Use HTTP.');
     };
-    const listener = { up: ignore, down: ignore, message: ignore, request, stream: this.#acceptStream };
+    const listener = {
+      up: ignore,
+      down: abandonWatchedCalls,
+      message: ignore,
+      request,
+      stream: this.#acceptStream,
+    };
     const address = local?.authority ?? registered.address;
     const options = { host, ...registered, address, clusterKey, listener, limits: rpcLinkLimits };
     const key = local?.authority ?? caller;
@@ -174,21 +189,17 @@ export class LinkRpcServer {
     const served = intake.admit({ method: endpoint.method, target, headers, route: endpoint.path }, state);
     if (served === undefined) return false;
 
-    const respond = (response: EndpointResponse): void => {
-      if (state.headersSent) return;
-      const bytes = encoded(response);
-      state.headersSent = true;
-      abandon.cancel();
-
-      reply.answer(bytes);
-      this.#delivery.responded(link);
-      served.end(response.status);
-    };
+    const call = new ServedLinkCall({ link, reply, served, state, delivery: this.#delivery });
     // A handler that never ends must not count as in flight forever.
-    const keptMs = (Number(timeoutMs) || 0) + limits.abandonedKeptMs;
-    const abandon = host.clock.setTimer(keptMs, () => respond({ status: 504 }));
-    void served.serve(endpoint, request, respond);
+    call.endAfter(host.clock, (Number(timeoutMs) || 0) + limits.abandonedKeptMs);
+    call.serve(endpoint, endpoint.isUntyped ? this.#untyped(request, target, call) : request);
     return true;
+  }
+
+  #untyped(request: EndpointRequest, url: string, call: ServedLinkCall): EndpointRequest {
+    const { accept: _, ...carried } = request.headers;
+    const headers = { ...carried, ...keyHeaders(this.#options.clusterKey) };
+    return { ...request, url, headers, onLinkDown: (listener) => call.onLinkDown(listener) };
   }
 
   #parse(
@@ -214,19 +225,6 @@ export class LinkRpcServer {
       return undefined;
     }
   }
-}
-
-function encoded({ status, headers = {}, body }: EndpointResponse): Buffer {
-  // The link protocol has compact encodings for a response without headers, and for one with only
-  // Retry-After.
-  const { 'retry-after': retryAfter, ...others } = headers;
-  const isShort = Object.keys(others).length === 0 && /^\d*$/.test(String(retryAfter ?? ''));
-  const head = isShort ? (retryAfter === undefined ? undefined : Number(retryAfter)) : headers;
-
-  const bytes = encodeLinkResponse(status, JSON.stringify(body) ?? '', head);
-  return bytes.length <= rpcLinkLimits.payloadBytesMax
-    ? bytes
-    : encodeLinkResponse(linkResponseTooLargeStatus, '');
 }
 
 /** Adds the authorization check for the calling service, which over HTTP is part of the route's guard. */

@@ -30,7 +30,7 @@ export interface PortListenerOptions extends ConnectionTrackerOptions {
 }
 
 /**
- * One port for HTTP/1.1, HTTP/2 and a custom protocol, each with or without TLS, distinguished by the first
+ * One port for HTTP/1.1, HTTP/2 and custom protocols, each with or without TLS, distinguished by the first
  * bytes. The node:http server is the one that listens, so its own timeouts and bounds hold; each connection
  * is handed on once its first bytes are known, with these bytes put back.
  */
@@ -41,7 +41,7 @@ export class PortListener {
   readonly #connections: ConnectionTracker;
   #isDraining = false;
   #second: Server | undefined;
-  #ownProtocol: CustomProtocol | undefined;
+  readonly #ownProtocols: CustomProtocol[] = [];
   #front: HttpFront | undefined;
   #acceptDirect: ((socket: Socket, bytes: Buffer) => void) | undefined;
   #acceptWebSocket: AcceptWebSocket | undefined;
@@ -104,10 +104,18 @@ export class PortListener {
     tls?.observe(this.server);
   }
 
-  /** Registers a custom protocol. Call it at most once, before the port opens. */
+  /** Registers a custom protocol. Call it before the port opens, and at most once for each magic. */
   speak(protocol: CustomProtocol): void {
-    assert(this.#ownProtocol === undefined, 'one protocol of its own is registered');
-    this.#ownProtocol = protocol;
+    assert(!this.speaks(protocol.magic), 'one protocol of its own is registered for a magic');
+    this.#ownProtocols.push(protocol);
+  }
+
+  speaks(magic: Uint8Array): boolean {
+    return this.#protocolOf(Buffer.from(magic)) !== undefined;
+  }
+
+  #protocolOf(firstBytes: Buffer): CustomProtocol | undefined {
+    return this.#ownProtocols.find(({ magic }) => startsWithBytes(firstBytes, magic));
   }
 
   /** Registers the WebSocket handler. Call it at most once, before the port opens. */
@@ -232,7 +240,7 @@ export class PortListener {
   #detectProtocol(socket: Socket, tls: ListenerTlsTerminator | undefined): void {
     this.#connections.add(socket);
     this.#undetectedCount += 1;
-    const starts = this.#ownProtocol === undefined ? [preface] : [preface, this.#ownProtocol.magic];
+    const starts = [preface, ...this.#ownProtocols.map(({ magic }) => magic)];
     const needsMore = (bytes: Buffer): boolean =>
       tls?.needsMore(bytes) ||
       starts.some((start) => bytes.length < start.length && bytes.equals(start.subarray(0, bytes.length)));
@@ -268,11 +276,11 @@ export class PortListener {
       return;
     }
 
-    const own = access === 'member' ? this.#ownProtocol : undefined;
-    if (own !== undefined && startsWithBytes(bytes, own.magic)) {
+    const own = access === 'member' ? this.#protocolOf(bytes) : undefined;
+    if (own !== undefined) {
       // The custom protocol now owns the socket and closes it. A drain neither waits for it nor closes it.
       this.#connections.release(socket);
-      socket.unshift(bytes);
+      socket.unshift(own.dropsMagic ? bytes.subarray(own.magic.length) : bytes);
       // The protocol's handler can still pause the socket, because no data arrives in this event-loop turn.
       socket.resume();
       own.take(socket);

@@ -8,6 +8,8 @@ import { type AllowedCallers, callerCheck } from '../access/callers.ts';
 /** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
 export interface CustomProtocol {
   readonly magic: Uint8Array;
+  /** Whether `magic` only selects the protocol, and is removed from the stream. */
+  readonly dropsMagic?: boolean;
   /** Takes over the connection, after its first bytes have been put back into the stream. */
   readonly take: (socket: Socket) => void;
 }

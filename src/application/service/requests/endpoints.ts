@@ -8,6 +8,8 @@ import type { ServiceEnvironment } from '../settings/environment.ts';
 
 /** @internal */
 export interface EndpointRequest {
+  /** The path with its query. Set for an endpoint with `needsHttp` or `isUntyped`. */
+  readonly url?: string;
   readonly params: Readonly<Record<string, string>>;
   readonly query: Readonly<Record<string, string | readonly string[]>>;
   readonly headers: IncomingHttpHeaders;
@@ -15,6 +17,8 @@ export interface EndpointRequest {
   readonly socket?:
     | { readonly [Name in 'remoteAddress' | 'localAddress' | 'localPort']?: Socket[Name] | undefined }
     | undefined;
+  /** Set on a link, for an endpoint with `isUntyped`. Calls back if the link goes down too early. */
+  readonly onLinkDown?: (listener: () => void) => void;
   /** Set for an endpoint with `needsHttp`. */
   readonly http?: {
     /** The body as it was sent, and the service's limit for it, which is not enforced here. */
@@ -55,6 +59,8 @@ export interface Endpoint {
    * protocol cannot carry.
    */
   readonly needsHttp?: boolean;
+  /** Whether its callers are not typed clients, so that its errors have the service's own format. */
+  readonly isUntyped?: boolean;
   /** Whether the body is left unread, instead of being parsed as JSON. */
   readonly readsBody?: boolean;
   /** Whether the body is discarded, within the service's limit, instead of being parsed as JSON. */
@@ -118,7 +124,7 @@ function withHttp(request: FastifyRequest, { raw: response }: FastifyReply): End
   // Destroying the request would keep the client from reading an error response.
   const chunks = { [Symbol.asyncIterator]: () => request.raw.iterator({ destroyOnReturn: false }) };
   const http = { body: chunks, bodyBytesMax: request.routeOptions.bodyLimit, onClose };
-  return { params, query, headers, body, socket, http };
+  return { url: request.url, params, query, headers, body, socket, http };
 }
 
 /** @internal An endpoint that needs the cluster key, and responds 200 with what `handle` returns. */

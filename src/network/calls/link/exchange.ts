@@ -9,9 +9,10 @@ import { CallResponse } from '../http/response.ts';
 import { attemptOutcomeOfResponse, overrideResponse } from '../http/verdict.ts';
 import { limits } from '../limits.ts';
 import { formatTraceparent } from '../trace.ts';
-import type { LinkConnections } from './connections.ts';
+import type { CallLinkConnection, LinkConnections } from './connections.ts';
 import {
   decodeLinkResponse,
+  linkIdempotencyKeyPattern,
   linkMessageKinds,
   linkRequestBytesMax,
   linkResponseTooLargeStatus,
@@ -24,9 +25,11 @@ export interface LinkRequestOptions {
   /** The user on whose behalf the call is made, encoded as in its header. */
   readonly user?: string | undefined;
   readonly idempotencyKey?: string | undefined;
+  /** Whether giving up the call resets the link, which is the only way in which its handler can notice. */
+  readonly resetsOnAbort?: boolean | undefined;
 }
 
-/** A typed call. Each attempt uses the instance's link if that is up, and HTTP otherwise. */
+/** A call that may use a link. Each attempt uses the instance's link if that is up, and HTTP otherwise. */
 export class LinkExchange extends Exchange<LinkAttempt> {
   readonly connections: LinkConnections;
   readonly http: HttpExchange;
@@ -51,9 +54,13 @@ export class LinkExchange extends Exchange<LinkAttempt> {
     return new LinkAttempt(this, target);
   }
 
-  override deliver({ response, overHttp }: LinkAttempt): void {
-    if (overHttp === undefined) this.http.resolve(response as CallResponse);
-    else this.http.deliver(overHttp);
+  override deliver({ response, overHttp, target }: LinkAttempt): void {
+    if (overHttp === undefined) {
+      this.http.resolve(response as CallResponse);
+      return;
+    }
+    this.connections.noteResponse(target.instance, overHttp.status, overHttp.headers);
+    this.http.deliver(overHttp);
   }
 
   override fail(error: HoldfastError): void {
@@ -64,20 +71,22 @@ export class LinkExchange extends Exchange<LinkAttempt> {
 class LinkAttempt implements Sending {
   response: CallResponse | undefined;
   overHttp: BufferedHttpAttempt | undefined;
+  readonly target: Target;
   readonly #exchange: LinkExchange;
-  readonly #target: Target;
+  /** Set while the request is in flight on a link. */
+  #connection: CallLinkConnection | undefined;
   #isAborted = false;
 
   constructor(exchange: LinkExchange, target: Target) {
     this.#exchange = exchange;
-    this.#target = target;
+    this.target = target;
     const { connections, http, terms } = exchange;
     const body = (http.request.body ?? '') as string;
     const isSmall = body.length + http.path.length + (terms.user?.length ?? 0) <= linkRequestBytesMax;
     // A call whose idempotency key is not a valid header value goes over HTTP, which reports the error.
     const key = terms.idempotencyKey;
     const connection =
-      isSmall && (key === undefined || /^[!-~]+$/.test(key))
+      isSmall && (key === undefined || linkIdempotencyKeyPattern.test(key))
         ? connections.acquire(target.instance)
         : undefined;
     if (connection === undefined) {
@@ -91,6 +100,7 @@ class LinkAttempt implements Sending {
       `${terms.route}\n${http.path}\n${timeoutMs}\n${attempt > 1 ? attempt : ''}\n` +
       `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}` +
       (key === undefined ? '' : `\n${key}`);
+    this.#connection = connection;
     // The link request has no timeout, because the call has its own deadline. The link's pending-request
     // entry is freed by the response, or when the link goes down.
     connection.link.request(
@@ -98,6 +108,7 @@ class LinkAttempt implements Sending {
       Buffer.from(text),
       Number.POSITIVE_INFINITY,
       (outcome) => {
+        this.#connection = undefined;
         connections.release(connection);
         if (!this.#isAborted) this.#settle(outcome);
       },
@@ -107,10 +118,11 @@ class LinkAttempt implements Sending {
   abort(): void {
     this.#isAborted = true;
     this.overHttp?.abort();
+    if (this.#exchange.terms.resetsOnAbort) this.#connection?.link.reset?.();
   }
 
   #settle(outcome: RequestOutcome): void {
-    const target = this.#target;
+    const target = this.target;
     if (outcome.kind === 'answered') {
       const { status, headers, body } = decodeLinkResponse(outcome.payload);
       if (status === linkResponseTooLargeStatus) {

@@ -10,6 +10,20 @@
 export const linkSupportMetadata = { link: '1' } as const;
 
 /**
+ * A connection that begins with these bytes continues as a link for calls. An instance whose port gives plain
+ * links to another protocol, such as a replicated log, takes calls only this way, and registers `link: '2'`.
+ * Callers of 0.9.0 and earlier do not know that value, and use HTTP.
+ */
+export const callLinkPreface: Uint8Array = new TextEncoder().encode('HOLDCALL');
+export const prefacedLinkSupportMetadata = { link: '2' } as const;
+
+/**
+ * With this response header, an instance offers a link with the preface to a caller that has no registry. Its
+ * value is the instance's own `host:port`, so an offer that has passed through a proxy does not count.
+ */
+export const linkOfferHeader = 'x-holdfast-link';
+
+/**
  * An instance with this metadata also takes a gateway's requests. Each opens a stream with a whole HTTP/1.1
  * request, and the stream carries the response, whose head is in the first frame. If the stream ends without
  * a byte, the request was refused and not executed.
@@ -42,6 +56,9 @@ export type LinkRequestFields = [
 
 /** A larger request uses HTTP, so that it does not delay the calls behind it. */
 export const linkRequestBytesMax = 64 * 1024;
+
+/** A longer key uses HTTP, so that both transports refuse the same keys as too large. */
+export const linkIdempotencyKeyPattern = /^[!-~]{1,1024}$/;
 
 /**
  * The limits of links that carry calls. They tolerate a long pause of the peer, because deadlines and circuit

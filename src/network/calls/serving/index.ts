@@ -21,12 +21,15 @@ export {
 export { fixedDiscovery, instanceAt } from '../discovery.ts';
 export { codingsOf, contentCodings, decodeWhole } from '../http/content-coding.ts';
 export {
+  callLinkPreface,
   encodeLinkResponse,
   forwardingSupportMetadata,
   type LinkRequestFields,
   linkMessageKinds,
+  linkOfferHeader,
   linkResponseTooLargeStatus,
   linkSupportMetadata,
+  prefacedLinkSupportMetadata,
   rpcLinkLimits,
 } from '../link/wire.ts';
 export { ReplacedAttempts, replacedAttemptsPath } from '../replaced-attempts.ts';
