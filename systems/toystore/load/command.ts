@@ -3,7 +3,7 @@ import path from 'node:path';
 import { loadCharts } from 'holdfast/telemetry';
 import type { LoadContext } from 'holdfast/topology';
 import { runToystoreLoadTest } from './load.ts';
-import { plotLatencyByOrderProbability, plotLatencyOverTime } from './plots.ts';
+import { plotAverageLatency, plotLatencyByOrderProbability, plotLatencyOverTime } from './plots.ts';
 import { exportableMetricsOf, hasLoadTestPassed, type ToystoreLoadTestResults } from './results.ts';
 import { parseLoadTestSettings } from './settings.ts';
 import { formatLoadTestResultsTable, loadTestSummaryLines } from './summary.ts';
@@ -36,6 +36,7 @@ async function writeFiles(folder: string, results: ToystoreLoadTestResults): Pro
   const { drawLineChart, drawTimeline } = await loadCharts();
   const files = {
     'latency-by-p.svg': drawLineChart(plotLatencyByOrderProbability(results)),
+    'average-latency-by-p.svg': drawLineChart(plotAverageLatency(results)),
     'latency-over-time.svg': drawTimeline(plotLatencyOverTime(results)),
     'results.json': `${JSON.stringify(exportableMetricsOf(results, new Date()), undefined, 2)}\n`,
   };

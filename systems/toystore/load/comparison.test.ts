@@ -5,8 +5,9 @@ import { PhaseRunner } from './phases.ts';
 import { parseLoadTestSettings } from './settings.ts';
 
 /** Runs the phases against two front ends in memory. Returns them, and who got each request. */
-async function measure(options, stockLevels = []) {
+async function measure(options) {
   const requests = [];
+  const clientHistory = new ClientRequestHistory();
   let lookupCount = 0;
   const frontEndOf = (cache) => {
     const respond = async (kind, data, more) => {
@@ -19,20 +20,18 @@ async function measure(options, stockLevels = []) {
     };
     const order = () => respond('order', { order_number: 0 });
     const query = () => respond('query', { number: 0, name: 'Tux', quantity: 1 });
-    const toys = async () => ({ data: [{ name: 'Tux', quantity: stockLevels.shift() ?? 9 }] });
-    return { cache, toys: ['Tux'], store: { lookUp, order, query, toys } };
+    return { cache, toys: ['Tux'], store: { lookUp, order, query }, clientHistory };
   };
   const settings = parseLoadTestSettings({ clients: '1', ...options });
   const runner = new PhaseRunner({
     context: { interrupted: new AbortController().signal, progress() {} },
     settings,
     frontEnds: ['on', 'off'].map(frontEndOf),
-    clientHistory: new ClientRequestHistory(),
   });
 
   await runner.warmUp();
   const warmUp = new Set(requests.splice(0));
-  return { warmUp, requests, parts: await runner.measure(settings.chances[0]) };
+  return { warmUp, requests, parts: await runner.measure() };
 }
 
 it('warms both front ends up with lookups and orders', async () => {
@@ -64,12 +63,18 @@ it('makes every requested lookup, and counts hits and misses apart', async () =>
   expect(compareCacheModes(parts)).toMatchObject([{ hitRate: 0.25, orders: undefined }]);
 });
 
-it('waits for a sold-out shop to be restocked before a round', async () => {
-  const stockLevels = [0, 0, 100, 7];
+it('interleaves the probabilities, and lets each go first as often', async () => {
+  const { requests, parts } = await measure({ prob: '0,1', requests: '20' });
 
-  await measure({ prob: '0.5', requests: '10' }, stockLevels);
-
-  expect(stockLevels).toEqual([7]);
+  const lookups = requests.flatMap((request, index) => (request === 'on lookup' ? [index] : []));
+  const chances = lookups.map((index) => Number(requests[index + 1] === 'on order'));
+  expect(chances.filter((_, index) => index % 10 === 0)).toEqual([0, 1, 1, 0]);
+  expect(parts.map(({ chance, orders }) => [chance, orders.count])).toEqual([
+    [0, 0],
+    [0, 0],
+    [1, 20],
+    [1, 20],
+  ]);
 });
 
 it('is not misled by one slow round, or by a round without orders', () => {

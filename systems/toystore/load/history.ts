@@ -16,18 +16,33 @@ export interface RecordedRequest<Data = unknown> {
   readonly reply: ToystoreResponse<Data>;
 }
 
+export interface ViolationCounters {
+  /** Error responses and broken connections. */
+  readonly errors: ViolationCounter;
+  /** Orders that were read back with different contents, or were not found. */
+  readonly mismatches: ViolationCounter;
+}
+
+export function newViolationCounters(): ViolationCounters {
+  return { errors: new ViolationCounter(), mismatches: new ViolationCounter() };
+}
+
 /** Records the clients' requests and responses for the log checker, and their errors. */
 export class ClientRequestHistory {
   readonly #record: DrillContext['record'];
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
-  /** Error responses and broken connections. */
-  readonly errors = new ViolationCounter();
-  /** Orders that were read back with different contents, or were not found. */
-  readonly mismatches = new ViolationCounter();
+  readonly errors: ViolationCounter;
+  readonly mismatches: ViolationCounter;
 
-  constructor(record: DrillContext['record'] = () => {}) {
+  /** The histories of several stores may share their counters. */
+  constructor(
+    record: DrillContext['record'] = () => {},
+    counters: ViolationCounters = newViolationCounters(),
+  ) {
     this.#record = record;
+    this.errors = counters.errors;
+    this.mismatches = counters.mismatches;
   }
 
   lookedUp(toy: string, exchange: RecordedRequest): void {

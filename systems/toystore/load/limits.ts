@@ -27,11 +27,12 @@ export const limits = {
   /** The unmeasured lookups at each front end, unless a part has fewer. Few buy, which saves the stock. */
   warmUpLookups: 2_000,
   warmUpChanceMax: 0.1,
-  /** Two front ends take turns in this many rounds, or in fewer if a client's turn would be too short. */
+  /** The parts of a run take turns in this many rounds, or in fewer if a client's turn would be too short. */
   roundsMax: 20,
   roundVisitsMin: 10,
-  /** With a larger share of the toys sold out, a comparison waits for the next restock. */
-  soldOutShareMax: 0.25,
+  privateReplicas: 3,
+  /** The stock of each toy in a private store. It exceeds `lookupsMax`, so none sells out. */
+  privateStock: 10_000_000,
   /** The timeout of a response. It exceeds the 10 s that a purchase may take before it fails. */
   responseTimeoutMs: 15_000,
   /** Timeout of a status request to a replica. */
@@ -40,7 +41,7 @@ export const limits = {
   settleMaxMs: 30_000,
   pollMs: 100,
   progressPeriodMs: 100,
-  frontEndStartMaxMs: 20_000,
+  processStartMaxMs: 60_000,
 
   /** The maximum number of mismatches and errors that are shown; all are counted. */
   shownMax: 5,

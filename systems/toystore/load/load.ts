@@ -1,68 +1,78 @@
 import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
 import type { LoadContext, RunningInstance } from 'holdfast/topology';
-import { openLoadTestFrontEnds } from './front-ends.ts';
-import { ClientRequestHistory } from './history.ts';
+import { ClientRequestHistory, newViolationCounters } from './history.ts';
 import { judgeOrderLog } from './judge.ts';
 import { killReplicasPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
 import { type MeasuredFrontEnd, PhaseRunner, type PhaseRunnerOptions } from './phases.ts';
 import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
-import type { LoadTestPhase, ToystoreLoadTestResults } from './results.ts';
+import type { ToystoreLoadTestResults } from './results.ts';
 import type { LoadTestSettings } from './settings.ts';
 import { ToystoreHttpClient } from './store-client.ts';
+import { type LoadedStore, LoadedStores } from './stores.ts';
+
+interface ObservedStore extends LoadedStore {
+  /** The number that the run's first order will get. */
+  readonly firstNumber: number;
+  readonly clientHistory: ClientRequestHistory;
+}
+
+type Measurements = Pick<ToystoreLoadTestResults, 'startMs' | 'parts' | 'kills' | 'clientCpuMs'>;
+type Verdict = Pick<ToystoreLoadTestResults, 'violation' | 'otherClients'>;
 
 /**
- * Runs the load phase by phase, and checks the clients' observations against each other and against the
- * replicas' final logs. Throws `unavailable` if it cannot start.
+ * Runs the load, and checks the clients' observations against each other and against the replicas' final
+ * logs. Throws `unavailable` if it cannot start.
  */
 export async function runToystoreLoadTest(
   context: LoadContext,
   settings: LoadTestSettings,
 ): Promise<ToystoreLoadTestResults> {
-  const { killEveryS, isShared } = settings;
-  const replicas = settings.frontEnd === undefined ? context.instancesOf('toystore-order') : [];
-  if (killEveryS !== undefined && replicas.length < limits.replicasToKill) {
+  const victims = settings.killEveryS === undefined ? [] : context.instancesOf('toystore-order');
+  if (settings.killEveryS !== undefined && victims.length < limits.replicasToKill) {
     const sentence = `To do without one, ${limits.replicasToKill} order replicas have to run, not`;
-    throw new HoldfastError('failed_precondition', `${sentence} ${replicas.length}. See: npx holdfast ps`);
+    throw new HoldfastError('failed_precondition', `${sentence} ${victims.length}. See: npx holdfast ps`);
   }
-  const firstNumber = await countOrders(replicas);
-  const clientHistory = new ClientRequestHistory();
-  const measurements = await withFrontEnds(context, settings, (frontEnds) =>
-    measure({ context, settings, frontEnds, clientHistory }, replicas),
-  );
 
-  if (replicas.length > 0) context.progress(1, 'comparing what the replicas hold');
-  const { appends, reads, errors, mismatches } = clientHistory;
-  // If the replicas cannot be queried now, that counts as an error, and the results are still reported.
-  const finals = await fetchFinalOrderLogs(replicas).catch((error: unknown) => {
-    errors.add(describeError(error));
-    return [];
-  });
-  const wasSoldOut = measurements.parts.some(({ soldOut }) => soldOut > 0);
-  const verdict = await judgeOrderLog(
-    { appends, reads, finals },
-    { firstNumber, isShared, wasSoldOut },
-    replicas,
-  );
-  return {
-    ...measurements,
-    errors,
-    mismatches,
-    ...verdict,
-    ordersRead: reads.length,
-    replicas: replicas.length,
-  };
+  const loadedStores = new LoadedStores(context);
+  try {
+    const counters = newViolationCounters();
+    const stores: ObservedStore[] = [];
+    for (const store of await loadedStores.open(settings)) {
+      const clientHistory = new ClientRequestHistory(undefined, counters);
+      stores.push({ ...store, clientHistory, firstNumber: await countOrders(store.replicas) });
+    }
+
+    const measurements = await withConnections(context, settings, stores, (frontEnds) =>
+      measure({ context, settings, frontEnds }, victims),
+    );
+
+    const replicas = stores[0]?.replicas.length ?? 0;
+    if (replicas > 0) context.progress(1, 'comparing what the replicas hold');
+    const verdicts = await Promise.all(stores.map((store) => judge(store, settings, measurements)));
+    const worst = verdicts.find(({ violation }) => violation !== undefined) ?? verdicts[0];
+
+    return {
+      ...measurements,
+      ...counters,
+      ...worst,
+      violation: worst?.violation,
+      ordersRead: stores.reduce((sum, { clientHistory }) => sum + clientHistory.reads.length, 0),
+      replicas,
+      stores: stores.length,
+    };
+  } finally {
+    await loadedStores.close();
+  }
 }
-
-type Measurements = Pick<ToystoreLoadTestResults, 'startMs' | 'parts' | 'kills' | 'clientCpuMs'>;
 
 async function measure(
   options: PhaseRunnerOptions,
-  replicas: readonly RunningInstance[],
+  victims: readonly RunningInstance[],
 ): Promise<Measurements> {
   const { context, settings } = options;
-  const { chances, killEveryS } = settings;
+  const { killEveryS } = settings;
   const runner = new PhaseRunner(options);
   await runner.warmUp();
 
@@ -70,40 +80,54 @@ async function measure(
   const cpuBefore = process.cpuUsage();
   const killing = new AbortController();
   const kills =
-    killEveryS === undefined ? [] : killReplicasPeriodically(context, replicas, killEveryS, killing.signal);
-  const parts: LoadTestPhase[] = [];
-  try {
-    for (const chance of chances) {
-      if (!context.interrupted.aborted) parts.push(...(await runner.measure(chance)));
-    }
-  } finally {
+    killEveryS === undefined ? [] : killReplicasPeriodically(context, victims, killEveryS, killing.signal);
+  const parts = await runner.measure().finally(() => {
     killing.abort();
-    await kills;
-  }
+    return kills;
+  });
 
   const { user, system } = process.cpuUsage(cpuBefore);
   return { startMs, parts, kills: await kills, clientCpuMs: (user + system) / 1_000 };
 }
 
+async function judge(
+  { replicas, firstNumber, clientHistory }: ObservedStore,
+  { isShared }: LoadTestSettings,
+  { parts }: Measurements,
+): Promise<Verdict> {
+  const { appends, reads, errors } = clientHistory;
+  // If the replicas cannot be queried now, that counts as an error, and the results are still reported.
+  const finals = await fetchFinalOrderLogs(replicas).catch((error: unknown) => {
+    errors.add(describeError(error));
+    return [];
+  });
+
+  const wasSoldOut = parts.some(({ soldOut }) => soldOut > 0);
+  return judgeOrderLog({ appends, reads, finals }, { firstNumber, isShared, wasSoldOut }, replicas);
+}
+
 /** Connects to the front ends for as long as `use` runs. */
-async function withFrontEnds<Result>(
+async function withConnections<Result>(
   context: LoadContext,
-  settings: LoadTestSettings,
+  { clients }: LoadTestSettings,
+  stores: readonly ObservedStore[],
   use: (frontEnds: readonly MeasuredFrontEnd[]) => Promise<Result>,
 ): Promise<Result> {
-  const frontEnds = (await openLoadTestFrontEnds(context, settings)).map((frontEnd) => ({
-    ...frontEnd,
-    store: new ToystoreHttpClient(frontEnd.address, settings.clients),
-  }));
+  const connected = stores.flatMap(({ frontEnds, clientHistory }) =>
+    frontEnds.map((each) => ({
+      ...each,
+      clientHistory,
+      store: new ToystoreHttpClient(each.address, clients),
+    })),
+  );
   try {
-    const listed = frontEnds.map(async (each) => ({
+    const listed = connected.map(async (each) => ({
       ...each,
       toys: await toysIn(each.store, context, each.address),
     }));
     return await use(await Promise.all(listed));
   } finally {
-    await Promise.all(frontEnds.map(({ store }) => store.close()));
-    await Promise.all(frontEnds.map((each) => each.stop?.()));
+    await Promise.all(connected.map(({ store }) => store.close()));
   }
 }
 

@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import type { LoadContext } from 'holdfast/topology';
 import { type CustomerLatencies, emptyCustomerLatencies, runLoadTestCustomers } from './customers.ts';
 import type { ClientRequestHistory } from './history.ts';
@@ -13,13 +12,14 @@ export interface MeasuredFrontEnd {
   readonly cache: CacheMode;
   readonly store: ToystoreHttpClient;
   readonly toys: readonly string[];
+  /** The history of the store behind it. */
+  readonly clientHistory: ClientRequestHistory;
 }
 
 export interface PhaseRunnerOptions {
   readonly context: LoadContext;
   readonly settings: LoadTestSettings;
   readonly frontEnds: readonly MeasuredFrontEnd[];
-  readonly clientHistory: ClientRequestHistory;
 }
 
 interface RoundPlan {
@@ -30,9 +30,16 @@ interface RoundPlan {
   readonly rate?: number | undefined;
 }
 
+/** What has been measured so far at one probability and front end. */
+interface PhaseInProgress {
+  readonly frontEnd: MeasuredFrontEnd;
+  readonly total: CustomerLatencies;
+  readonly rounds: RoundSummary[];
+}
+
 /**
- * Measures the front ends at each order probability. They take turns in short rounds, so that neither gets
- * the warmer machine or the fuller shelves.
+ * Measures each front end at each order probability. All take turns in short rounds, so that no probability
+ * and no front end gets the warmer machine or the fuller shelves.
  */
 export class PhaseRunner {
   readonly #options: PhaseRunnerOptions;
@@ -50,7 +57,8 @@ export class PhaseRunner {
 
     const visits = requests === undefined && rate !== undefined ? rate * seconds : this.#visitsMax;
     const fullRounds = Math.floor(visits / (clients * limits.roundVisitsMin));
-    this.#roundCount = frontEnds.length === 1 ? 1 : Math.min(Math.max(fullRounds, 1), limits.roundsMax);
+    const hasOnePart = frontEnds.length * chances.length === 1;
+    this.#roundCount = hasOnePart ? 1 : Math.min(Math.max(fullRounds, 1), limits.roundsMax);
   }
 
   /** Opens the connections and lets the processes compile their code, also that for orders. */
@@ -63,50 +71,35 @@ export class PhaseRunner {
     for (const frontEnd of frontEnds) await this.#runRound(frontEnd, { chance, seed: 0, visitsMax });
   }
 
-  /** Returns a phase for each front end. */
-  async measure(chance: number): Promise<LoadTestPhase[]> {
-    const { context, frontEnds } = this.#options;
+  /** Returns a phase for each probability and front end. */
+  async measure(): Promise<LoadTestPhase[]> {
+    const { context, settings, frontEnds } = this.#options;
     const startMs = performance.now();
-    const arms = frontEnds.map((frontEnd) => ({
-      frontEnd,
-      total: emptyCustomerLatencies(),
-      rounds: [] as RoundSummary[],
-    }));
+    const groups = settings.chances.map((chance) => ({ chance, phases: frontEnds.map(newPhase) }));
 
-    for (let round = 0; round < this.#roundCount && !context.interrupted.aborted; round++) {
-      const plan = this.#planOf(chance, round);
-      await this.#awaitStock(plan);
-      for (const { frontEnd, total, rounds } of round % 2 === 0 ? arms : arms.toReversed()) {
-        const measured = await this.#runRound(frontEnd, plan, true);
-        addLatencies(total, measured);
-        rounds.push(summaryOf(measured));
-        this.#roundsDone++;
+    for (let round = 0; round < this.#roundCount; round++) {
+      // Each round begins with the next probability, and with the other front end.
+      for (const { chance, phases } of rotated(groups, round)) {
+        if (!context.interrupted.aborted)
+          await this.#takeTurns(rotated(phases, round), this.#planOf(chance, round));
       }
     }
 
     const endMs = performance.now();
-    for (const { total } of arms) this.#warnIfCutShort(total);
-    return arms.map(({ frontEnd, total, rounds }) => ({
-      chance,
-      cache: frontEnd.cache,
-      startMs,
-      endMs,
-      rounds,
-      ...total,
-    }));
+    return groups.flatMap(({ chance, phases }) =>
+      phases.map(({ frontEnd, total, rounds }) => {
+        this.#warnIfCutShort(total);
+        return { chance, cache: frontEnd.cache, startMs, endMs, rounds, ...total };
+      }),
+    );
   }
 
-  /** Rounds in an empty shop would have no orders. A timed run takes the shop as it is. */
-  async #awaitStock({ chance, seconds }: RoundPlan): Promise<void> {
-    const [first, second] = this.#options.frontEnds;
-    if (first === undefined || second === undefined || chance === 0 || seconds !== undefined) return;
-
-    const endMs = performance.now() + limits.restockWaitMs;
-    while (performance.now() < endMs && !this.#options.context.interrupted.aborted) {
-      const { data: toys = [] } = await first.store.toys();
-      const soldOut = toys.filter(({ quantity }) => quantity === 0);
-      if (soldOut.length <= toys.length * limits.soldOutShareMax) return;
-      await setTimeout(limits.pollMs);
+  async #takeTurns(phases: readonly PhaseInProgress[], plan: RoundPlan): Promise<void> {
+    for (const { frontEnd, total, rounds } of phases) {
+      const measured = await this.#runRound(frontEnd, plan, true);
+      addLatencies(total, measured);
+      rounds.push(summaryOf(measured));
+      this.#roundsDone++;
     }
   }
 
@@ -128,7 +121,7 @@ export class PhaseRunner {
     plan: RoundPlan,
     isShown = false,
   ): Promise<CustomerLatencies> {
-    const { context, settings, clientHistory } = this.#options;
+    const { context, settings } = this.#options;
     const { chance, seed, visitsMax, seconds, rate } = plan;
     const { interrupted } = context;
     const startMs = performance.now();
@@ -138,7 +131,7 @@ export class PhaseRunner {
     const show = (): void => this.#showProgress(frontEnd, plan, pace.begun, startMs);
     const timer = isShown ? setInterval(show, limits.progressPeriodMs) : undefined;
     try {
-      const { store, toys } = frontEnd;
+      const { store, toys, clientHistory } = frontEnd;
       const customers = { clients: settings.clients, chance, quantity: 1, seed };
       return await runLoadTestCustomers({ ...customers, store, toys, pace, clientHistory, interrupted });
     } finally {
@@ -166,6 +159,15 @@ export class PhaseRunner {
     const count = lookups.count.toLocaleString('en');
     context.complain(`This part ended after ${count} lookups, to bound memory. For longer, use --rate.`);
   }
+}
+
+function newPhase(frontEnd: MeasuredFrontEnd): PhaseInProgress {
+  return { frontEnd, total: emptyCustomerLatencies(), rounds: [] };
+}
+
+function rotated<Item>(items: readonly Item[], steps: number): Item[] {
+  const first = steps % items.length;
+  return [...items.slice(first), ...items.slice(0, first)];
 }
 
 function addLatencies(total: CustomerLatencies, round: CustomerLatencies): void {

@@ -50,6 +50,18 @@ export function plotLatencyByOrderProbability({ parts }: ToystoreLoadTestResults
   };
 }
 
+/** The first row of that plot by itself. */
+export function plotAverageLatency(results: ToystoreLoadTestResults): LineChart {
+  const { rows } = plotLatencyByOrderProbability(results);
+  return {
+    title: 'Toy store: average latency against p',
+    description:
+      'The average latency of lookups, orders and order queries, against the chance that a client orders ' +
+      'after a lookup, with the cache of the front end on and off.',
+    rows: rows.slice(0, 1),
+  };
+}
+
 /** Plots latency over time and marks when replicas were killed. */
 export function plotLatencyOverTime({ startMs, parts, kills }: ToystoreLoadTestResults): Timeline {
   const durationS = Math.max(0.001, ((parts.at(-1)?.endMs ?? startMs) - startMs) / 1_000);
@@ -79,9 +91,7 @@ export function plotLatencyOverTime({ startMs, parts, kills }: ToystoreLoadTestR
     durationS,
     series: kinds.map(slowest),
     events: kills.length === 0 ? [] : events,
-    sections: [...Map.groupBy(parts, (part) => part.startMs)].map(([atMs, together]) => ({
-      startS: sinceStartS(atMs),
-      label: [`p ${together[0]?.chance}`, `cache ${together.map(({ cache }) => cache).join(', ')}`],
-    })),
+    // The phases take turns, so no stretch of time belongs to one of them.
+    sections: [],
   };
 }

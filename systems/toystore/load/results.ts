@@ -7,7 +7,7 @@ import type { LatencySummary } from './samples.ts';
 
 export type RoundSummary = Readonly<Record<'lookups' | 'orders' | 'queries', LatencySummary>>;
 
-/** The results of one order probability and front end. The phases of one probability take turns. */
+/** The results of one order probability and front end. All phases of a run take turns. */
 export interface LoadTestPhase extends CustomerLatencies {
   readonly chance: number;
   readonly cache: CacheMode;
@@ -34,8 +34,10 @@ export interface ToystoreLoadTestResults {
   readonly otherClients?: 'seen' | 'possible';
   /** The number of orders that were read back, including those of the warm-up. */
   readonly ordersRead: number;
-  /** The number of replicas whose orders were compared. */
+  /** The number of replicas whose orders were compared, in each store. */
   readonly replicas: number;
+  /** The number of stores that were loaded. */
+  readonly stores: number;
 }
 
 export function hasLoadTestPassed({ errors, mismatches, violation }: ToystoreLoadTestResults): boolean {

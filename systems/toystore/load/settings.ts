@@ -29,7 +29,7 @@ export const loadTestCliOptions = [
   ['--clients <count>', `clients at the same time (${limits.clients})`],
   ['--rate <per-second>', 'lookups begin at this rate, whatever the responses do; late ones count as late'],
   ['--kill <seconds>', 'kill an order replica every so many seconds, most often the leader'],
-  ['--cache <on,off>', 'with the cache, without it, or both (on,off)'],
+  ['--cache <on,off>', 'with the cache, without it, or both (on,off); "on" alone loads the running store'],
   ['--host <name>', 'another front end than the one of holdfast up'],
   ['--port <port>', 'its port (8100)'],
   ['--others', 'others order meanwhile: orders of no client here are theirs'],

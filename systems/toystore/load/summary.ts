@@ -15,7 +15,7 @@ const otherClientsNotes = {
 export function formatLoadTestResultsTable(results: ToystoreLoadTestResults): readonly string[] {
   const { parts } = results;
   const head = line('p', 'cache', '', columns);
-  return [head, ...parts.flatMap(rows), ...comparisonLines(parts), ...clientLines(results)];
+  return [head, ...parts.flatMap(rows), ...comparisonLines(results), ...clientLines(results)];
 }
 
 function rows({ chance, cache, lookups, hits, misses, orders, queries }: LoadTestPhase): readonly string[] {
@@ -31,7 +31,7 @@ function rows({ chance, cache, lookups, hits, misses, orders, queries }: LoadTes
   ];
 }
 
-function comparisonLines(parts: readonly LoadTestPhase[]): readonly string[] {
+function comparisonLines({ parts, stores }: ToystoreLoadTestResults): readonly string[] {
   if (!parts.some(({ cache }) => cache === 'off')) return [];
   const note = ['', 'Cache off: the same again, with a front end that queries the catalog each time.'];
   const comparisons = compareCacheModes(parts);
@@ -41,6 +41,9 @@ function comparisonLines(parts: readonly LoadTestPhase[]): readonly string[] {
     `${chance.padStart(4)}  ${hitRate.padStart(8)}  ${lookups.padEnd(21)}  ${orders}`;
   return [
     ...note,
+    stores > 1
+      ? 'Each mode had a private store, with stock that does not run out.'
+      : 'Both modes shared the running catalog, so all orders waited for invalidation.',
     'Time with the cache / time without, as the median of the rounds, with quartiles:',
     row('p', 'hit rate', 'lookups', 'orders'),
     ...comparisons.map(({ chance, hitRate, lookups, orders }) =>
@@ -102,7 +105,8 @@ export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly
   if (hasLoadTestPassed(results)) {
     if (ordersRead > 0) lines.push(`${counted(ordersRead, 'order reads', 'orders read')} back as made.`);
     const once = results.otherClients === undefined ? ', once each' : '';
-    if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders${once}, in order.`);
+    const where = results.stores > 1 ? ' of each store' : '';
+    if (replicas > 0) lines.push(`The ${replicas} replicas${where} hold the same orders${once}, in order.`);
   }
   const list = ({ first, count }: ViolationCounter, one: string, many: string): void => {
     if (count > 0) lines.push(`${counted(count, one, many)}, the first of them:`, ...indented(first));

@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { TestFolder } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
@@ -27,4 +29,18 @@ it('load-tests a running topology with and without the cache while replicas are 
   expect(text).toContain('Cache off: the same again, with a front end that queries the catalog each time.');
   expect(text).toMatch(/replicas? (was|were) killed, \d as the leader: no client noticed\./);
   expect(text).toContain('The 3 replicas hold the same orders, once each, in order.');
+});
+
+it('compares the cache modes on private stores, and leaves the running store alone', async () => {
+  const { port } = await project.row('toystore-order-3');
+  const lastOrder = async () => (await fetch(`http://127.0.0.1:${port}/get_last_order_number`)).json();
+  const before = await lastOrder();
+
+  const text = await project.output('load', 'toystore', '--prob', '0.2,1', '--requests', '40');
+
+  expect(text).toContain('Each mode had a private store');
+  expect(text).toMatch(/\n {3}1 {2}on +lookups +200 .*\n.*\n.*\n +orders +200 /);
+  expect(text).toContain('The 3 replicas of each store hold the same orders, once each, in order.');
+  expect(await lastOrder()).toEqual(before);
+  expect(readdirSync(join(project.data, 'load'))).toEqual(['toystore']);
 });

@@ -2,33 +2,39 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from 'holdfast';
-import type { LoadContext } from 'holdfast/topology';
-import type { FrontEnd } from './front-ends.ts';
 import { limits } from './limits.ts';
 
+export interface OwnProcess {
+  /** Its base address, such as `http://127.0.0.1:40000`. */
+  readonly address: string;
+  stop(): Promise<void>;
+}
+
 /**
- * Starts another front end. It is not registered, so no other client finds it, and it exits with this
+ * Starts one part of a toy store. It is not registered, so no other client finds it, and it exits with this
  * process, however that ends.
  */
-export async function startOwnFrontEnd(context: LoadContext, cache: 'on' | 'off'): Promise<FrontEnd> {
-  const catalog = new URL(context.addressOf('toystore-catalog'));
-  const orders = context.addressesOf('toystore-order').map((address) => new URL(address));
-  const replicas = orders.flatMap(({ hostname, port }, index) => [
-    [`ORDER_HOST_${index + 1}`, hostname],
-    [`ORDER_PORT_${index + 1}`, port],
-  ]);
+export async function startOwnProcess(
+  part: 'front-end' | 'catalog' | 'order',
+  variables: NodeJS.ProcessEnv,
+): Promise<OwnProcess> {
   const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
-  const child = spawn(process.execPath, [fileURLToPath(new URL('../front-end/main.ts', import.meta.url))], {
-    env: {
-      ...{ PATH, HOME, NODE_COMPILE_CACHE, HOST: '127.0.0.1', PORT: '0' },
-      ...{ CACHE: cache, HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: context.clusterKey },
-      ...{ CATALOG_HOST: catalog.hostname, CATALOG_PORT: catalog.port, ...Object.fromEntries(replicas) },
-    },
+  const defaults = {
+    PATH,
+    HOME,
+    NODE_COMPILE_CACHE,
+    HOST: '127.0.0.1',
+    PORT: '0',
+    HOLDFAST_REGISTRY: 'none',
+  };
+  const main = fileURLToPath(new URL(`../${part}/main.ts`, import.meta.url));
+  const child = spawn(process.execPath, [main], {
+    env: { ...defaults, ...variables },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
-  const port = await readyPort(child);
+
+  const port = await readyPort(child, part);
   return {
-    cache,
     address: `http://127.0.0.1:${port}`,
     async stop() {
       if (child.exitCode !== null || child.signalCode !== null) return;
@@ -39,14 +45,16 @@ export async function startOwnFrontEnd(context: LoadContext, cache: 'on' | 'off'
 }
 
 /** The child reports readiness to its parent, as it does under `holdfast up`. */
-function readyPort(child: ChildProcess): Promise<number> {
+function readyPort(child: ChildProcess, part: string): Promise<number> {
   return new Promise((resolve, reject) => {
     let stderr = '';
     const fail = (why: string): void => {
       child.kill('SIGKILL');
-      reject(new HoldfastError('unavailable', `The load test's front end does not start: ${why}`));
+      reject(
+        new HoldfastError('unavailable', `The load test's own ${part} process does not start: ${why}`),
+      );
     };
-    const timer = setTimeout(() => fail('it takes too long.'), limits.frontEndStartMaxMs);
+    const timer = setTimeout(() => fail('it takes too long.'), limits.processStartMaxMs);
     child.stderr?.on('data', (chunk) => {
       stderr = `${stderr}${chunk}`.slice(-1_000);
     });
