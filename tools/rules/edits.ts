@@ -90,8 +90,8 @@ export const editsByTestFile: Readonly<Record<string, readonly BreakingEdit[]>> 
     {
       fault: 'any client may order at a replica',
       file: 'systems/toystore/order/routes.ts',
-      from: "guardUnlessLab(context.env, context.requireCaller('toystore'))",
-      to: '[]',
+      from: "isLab ? undefined : ['toystore']",
+      to: 'undefined',
     },
     {
       fault: 'the orders are not on disk',

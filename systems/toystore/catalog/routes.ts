@@ -1,7 +1,16 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { admitsLabClients, guardUnlessLab, type ServiceContext } from 'holdfast/service';
+import type { FastifyInstance } from 'fastify';
+import {
+  admitsLabClients,
+  type JsonRoute,
+  type JsonRouteRequest,
+  type JsonRouteResponse,
+  keyCheck,
+  type ServiceContext,
+  serveRoutes,
+} from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
-import { purchaseRefusalResponses, sendError } from '../errors.ts';
+import { errorResponse, purchaseRefusalResponses } from '../errors.ts';
+import { dataResponse, routeEndings, withTrailingSlashes } from '../routes.ts';
 import { priceHeader, settledHeader, unitsTakenHeader } from '../wire.ts';
 import type { Catalog, StockReservationResult } from './catalog.ts';
 import type { ProductQuantity } from './core/entries.ts';
@@ -21,73 +30,76 @@ const unwritten = {
   late: 'the write timed out: repeat the request with the same request_id to learn its outcome',
 } as const;
 
-/** Each route also accepts one trailing slash. */
-const ends = ['', '/'];
-
-/** Registers the public routes for product lookups. */
-export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
-  for (const end of ends) {
-    app.get(`/products${end}`, async () => {
-      return { data: await read(catalog, (stock) => stock.holdings.map(productOf)) };
-    });
-    app.get(`/catalog.csv${end}`, async (_request, reply) => {
-      const products = await read(catalog, (stock) => stock.holdings.map(productOf));
-      return reply.type('text/csv; charset=utf-8').send(productsToCsv(products));
-    });
-    app.get<{ Params: { name: string } }>(`/products/:name${end}`, ({ params }, reply) =>
-      lookUp(params.name, reply),
-    );
-    app.get(`/product${end}`, ({ url }, reply) => lookUp(productNameFromUrl(url), reply));
-  }
-
-  async function lookUp(name: string, reply: FastifyReply) {
-    const holding = await read(catalog, (stock) => stock.of(name));
-    if (holding === undefined) return sendError(reply, 404, 'product not found');
-    return { data: productOf(holding) };
-  }
-}
-
-/** Registers the ledger routes, for the order service and for operators. */
-export function addStockLedgerRoutes(
+/** Registers the catalog's routes. All but the CSV file are served over HTTP and over links. */
+export function addCatalogRoutes(
   app: FastifyInstance,
   catalog: Catalog,
   context: ServiceContext,
-): void {
-  const guard = { onRequest: context.requireCaller('toystore-order') };
-  const labGuard = { onRequest: guardUnlessLab(context.env, guard.onRequest) };
-  const isLab = admitsLabClients(context.env);
-  const lacksKey = (request: FastifyRequest, reply: FastifyReply): Promise<boolean> =>
-    new Promise((resolve) =>
-      guard.onRequest.call(app, request, reply, (error) => resolve(error !== undefined)),
-    );
-
-  for (const end of ends) {
-    app.post(`/orders${end}`, labGuard, async (request, reply) => {
-      const { url, body } = request;
-      const take = parseTake(url, body);
-      if (!('id' in take)) return withdraw(catalog, take, reply);
-
-      const order = isLab && (await lacksKey(request, reply)) ? asLabReservation(take) : take;
-      const { result, unitsTaken } = await reserve(catalog, order);
-      if (result.kind !== 'taken') return sendRefusal(reply, result);
-
-      // Echo the id as it was sent, since a number may have arrived as a string.
-      const { request_id } = body as { readonly request_id: unknown };
-      reply.header(priceHeader, catalog.priceOf(result.pieces.name));
-      reply.header(unitsTakenHeader, unitsTaken);
-      return { data: { request_id, ...result.pieces } };
-    });
-    app.delete<{ Params: { id: string } }>(`/orders/:id${end}`, guard, async ({ params }, reply) => {
-      const id = requestIdOf(params.id);
-      const result = await new Promise<StockReservationResult>((resolve) => catalog.release(id, resolve));
-      return result.kind === 'unwritten'
-        ? sendRefusal(reply, result)
-        : { data: { request_id: id, released: result.kind === 'released' && result.isBack } };
-    });
-    app.get(`/ledger${end}`, guard, async () => {
-      return { data: await read(catalog, (stock) => stock.holdings.map(accountOf)) };
+): Promise<void> {
+  for (const end of routeEndings) {
+    app.get(`/catalog.csv${end}`, async (_request, reply) => {
+      const products = await read(catalog, productsOf);
+      return reply.type('text/csv; charset=utf-8').send(productsToCsv(products));
     });
   }
+
+  const routes = [...productRoutes(catalog), ...stockLedgerRoutes(catalog, context)];
+  return serveRoutes(app, context, withTrailingSlashes(routes));
+}
+
+/** The public routes for product lookups. */
+function productRoutes(catalog: Catalog): JsonRoute[] {
+  async function lookUp(name = ''): Promise<JsonRouteResponse> {
+    const holding = await read(catalog, (stock) => stock.of(name));
+    return holding === undefined
+      ? errorResponse(404, 'product not found')
+      : dataResponse(productOf(holding));
+  }
+
+  return [
+    { method: 'GET', path: '/products', handle: async () => dataResponse(await read(catalog, productsOf)) },
+    { method: 'GET', path: '/products/:name', handle: ({ params }) => lookUp(params.name) },
+    { method: 'GET', path: '/product', handle: ({ url }) => lookUp(productNameFromUrl(url)) },
+  ];
+}
+
+/** The internal routes, for the order service and for operators. */
+function stockLedgerRoutes(catalog: Catalog, { env }: ServiceContext): JsonRoute[] {
+  const callers = ['toystore-order'];
+  const isLab = admitsLabClients(env);
+  const hasKey = keyCheck(env.clusterKey);
+
+  async function take({ url, body, headers }: JsonRouteRequest): Promise<JsonRouteResponse> {
+    const wanted = parseTake(url, body);
+    if (!('id' in wanted)) return withdraw(catalog, wanted);
+
+    const order = isLab && !hasKey(headers) ? asLabReservation(wanted) : wanted;
+    const { result, unitsTaken } = await reserve(catalog, order);
+    if (result.kind !== 'taken') return refusalOf(result);
+
+    // Echo the id as it was sent, since a number may have arrived as a string.
+    const { request_id } = body as { readonly request_id: unknown };
+    const price = String(catalog.priceOf(result.pieces.name));
+    const facts = { [priceHeader]: price, [unitsTakenHeader]: String(unitsTaken) };
+    return dataResponse({ request_id, ...result.pieces }, facts);
+  }
+
+  async function release({ params }: JsonRouteRequest): Promise<JsonRouteResponse> {
+    const id = requestIdOf(params.id);
+    const result = await new Promise<StockReservationResult>((resolve) => catalog.release(id, resolve));
+    if (result.kind === 'unwritten') return refusalOf(result);
+    return dataResponse({ request_id: id, released: result.kind === 'released' && result.isBack });
+  }
+
+  async function listAccounts(): Promise<JsonRouteResponse> {
+    return dataResponse(await read(catalog, (stock) => stock.holdings.map(accountOf)));
+  }
+
+  return [
+    { method: 'POST', path: '/orders', callers: isLab ? undefined : callers, handle: take },
+    { method: 'DELETE', path: '/orders/:id', callers, handle: release },
+    { method: 'GET', path: '/ledger', callers, handle: listAccounts },
+  ];
 }
 
 function reserve(
@@ -99,14 +111,14 @@ function reserve(
   );
 }
 
-async function withdraw(catalog: Catalog, pieces: ProductQuantity, reply: FastifyReply) {
+async function withdraw(catalog: Catalog, pieces: ProductQuantity): Promise<JsonRouteResponse> {
   const result = await new Promise<StockReservationResult>((resolve) => catalog.withdraw(pieces, resolve));
-  if (result.kind === 'taken') return { data: result.pieces };
+  if (result.kind === 'taken') return dataResponse(result.pieces);
 
   // Without an id, a retry could take the stock twice.
   const isOutcomeUnknown = result.kind === 'unwritten' && result.why === 'late';
-  if (isOutcomeUnknown) return sendError(reply, 504, 'the write timed out: the stock may still be taken');
-  return sendRefusal(reply, result);
+  if (isOutcomeUnknown) return errorResponse(504, 'the write timed out: the stock may still be taken');
+  return refusalOf(result);
 }
 
 function read<Found>(catalog: Catalog, pick: (stock: Stock) => Found): Promise<Found> {
@@ -117,27 +129,26 @@ const productOf = (holding: StockedProduct) => {
   return { name: holding.name, price: holding.price, quantity: quantityLeft(holding) };
 };
 
+const productsOf = (stock: Stock) => stock.holdings.map(productOf);
+
 /** Returns a product's stock movements. */
 const accountOf = (holding: StockedProduct) => {
   const { name, quantity: initial, restocked, taken, released, withdrawn } = holding;
   return { name, initial, restocked, taken, released, withdrawn, left: quantityLeft(holding) };
 };
 
-function sendRefusal(
-  reply: FastifyReply,
-  result: Exclude<StockReservationResult, { kind: 'taken' }>,
-): FastifyReply {
+function refusalOf(result: Exclude<StockReservationResult, { kind: 'taken' }>): JsonRouteResponse {
   switch (result.kind) {
     case 'refused':
-      return sendError(reply, ...purchaseRefusalResponses[result.why]);
+      return errorResponse(...purchaseRefusalResponses[result.why]);
     case 'released':
-      return sendError(reply, 409, 'the request was released: it takes no stock any more');
-    case 'settled':
-      reply.header(settledHeader, 'true');
-      return sendError(reply, 409, 'the request was settled long ago: it takes no stock any more');
+      return errorResponse(409, 'the request was released: it takes no stock any more');
+    case 'settled': {
+      const message = 'the request was settled long ago: it takes no stock any more';
+      return errorResponse(409, message, { [settledHeader]: 'true' });
+    }
     case 'unwritten':
-      reply.header('retry-after', String(limits.retryAfterS));
-      return sendError(reply, 503, unwritten[result.why]);
+      return errorResponse(503, unwritten[result.why], { 'retry-after': String(limits.retryAfterS) });
     default:
       return unreachable(result);
   }

@@ -20,7 +20,7 @@ import { applyFileEdits } from './file-edits.ts';
 import { limits } from './limits.ts';
 import { type OpenedCatalog, openCatalog } from './open.ts';
 import { readProducts } from './products-file.ts';
-import { addProductRoutes, addStockLedgerRoutes } from './routes.ts';
+import { addCatalogRoutes } from './routes.ts';
 
 /**
  * The catalog service: the toys, their stock, and the stock reservations. `exit` must end the process at
@@ -48,8 +48,7 @@ export function catalogService(environment: CatalogEnvironment, exit: () => void
       });
       context.host.messages?.track('stock', () => catalog.quantities(limits.notedProductsMax));
       acceptForms(app);
-      addProductRoutes(app, catalog);
-      addStockLedgerRoutes(app, catalog, context);
+      await addCatalogRoutes(app, catalog, context);
       // This hook runs last, because requests in flight may still need these resources.
       app.addHook('onClose', async () => {
         await new Promise<void>((resolve) => catalog.close(resolve));

@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 
 /** Reads a product from the catalog. Resolves to undefined if it does not exist. */
 export async function fetchProduct(context: ServiceContext, name: string): Promise<Product | undefined> {
-  const response = await get(context, `/products/${encodeURIComponent(name)}`);
+  const response = await get(context, `/products/${encodeURIComponent(name)}`, '/products/:name');
   return response.status === 404 ? undefined : dataOf(response);
 }
 
@@ -20,13 +20,17 @@ export async function fetchProducts(context: ServiceContext): Promise<Product[]>
  * Sends a GET to the catalog. It has only one instance, so a read waits up to a few seconds while it
  * restarts.
  */
-async function get({ calls, host: { clock } }: ServiceContext, path: string): Promise<CallResponse> {
+async function get(
+  { calls, host: { clock } }: ServiceContext,
+  path: string,
+  route = path,
+): Promise<CallResponse> {
   const ownMs = clock.nowMs() + limits.catalogTimeoutMs;
   const endMs = Math.min(ownMs, currentContext()?.deadlineMs ?? ownMs);
   for (let attempt = 0; ; attempt++) {
     let cause: HoldfastError | undefined;
     try {
-      const response = await calls.request(catalogServiceName, { path });
+      const response = await calls.request(catalogServiceName, { path, route });
       if (response.status !== 503) return response;
     } catch (error) {
       if (!(error instanceof HoldfastError && error.retryable)) throw error;

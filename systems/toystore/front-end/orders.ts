@@ -44,14 +44,16 @@ export class OrderServiceClient {
     given: string | undefined,
   ): Promise<{ order_number: number }> {
     const key = given || Buffer.from(this.#random.bytes(16)).toString('base64url');
-    const request = { method: 'POST', path: '/orders', json, headers: { 'idempotency-key': key } } as const;
-    return dataOf(
-      await this.#leader.request({
-        ...request,
-        description: purchaseDescription,
-        timeoutMs: limits.purchaseMs,
-      }),
-    );
+    const response = await this.#leader.request({
+      method: 'POST',
+      path: '/orders',
+      route: '/orders',
+      json,
+      headers: { 'idempotency-key': key },
+      description: purchaseDescription,
+      timeoutMs: limits.purchaseMs,
+    });
+    return dataOf(response);
   }
 
   /**
@@ -75,7 +77,12 @@ export class OrderServiceClient {
 
   async #findAtLeader(number: number): Promise<Order | undefined> {
     const path = `/orders/${number}?${leaderOnlyParameter}`;
-    const response = await this.#leader.request({ method: 'GET', path, timeoutMs: limits.orderQueryMs });
+    const response = await this.#leader.request({
+      method: 'GET',
+      path,
+      route: '/orders/:number',
+      timeoutMs: limits.orderQueryMs,
+    });
     return response.status === 404 ? undefined : dataOf(response);
   }
 

@@ -9,7 +9,7 @@ import type { CatalogClient } from './order-replica.ts';
 
 const takeDescription = { label: 'take stock', text: 'asks {to} to take the toy from its stock' };
 
-/** Returns a client of the catalog over HTTP. It logs when the catalog stops and resumes responding. */
+/** Returns a client of the catalog. It logs when the catalog stops and resumes responding. */
 export function catalogClient({ calls, host, env, log }: ServiceContext): CatalogClient {
   let isDown = false;
 
@@ -43,12 +43,17 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
   return {
     take({ request, name, quantity, settledBelow }, done, traceparent) {
       const json = { request_id: request, name, quantity, settled_below: settledBelow };
-      void call({ method: 'POST', path: '/orders', json, description: takeDescription }, traceparent).then(
-        done,
-      );
+      const take = {
+        method: 'POST',
+        path: '/orders',
+        route: '/orders',
+        json,
+        description: takeDescription,
+      };
+      void call(take, traceparent).then(done);
     },
     release(request, done) {
-      void call({ method: 'DELETE', path: `/orders/${request}` }).then(done);
+      void call({ method: 'DELETE', path: `/orders/${request}`, route: '/orders/:id' }).then(done);
     },
   };
 }

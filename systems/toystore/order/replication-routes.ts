@@ -5,9 +5,10 @@ import { z } from 'zod';
 import { sendError } from '../errors.ts';
 import { integerOrText } from '../forms.ts';
 import { Purchase } from '../front-end/contract.ts';
+import { routeEndings } from '../routes.ts';
 import { limits } from './limits.ts';
 import type { OrderLog } from './order-replica.ts';
-import { parseRequest, routeEndings, withName } from './requests.ts';
+import { parseRequest, withName } from './requests.ts';
 import type { OrderRoutesOptions } from './routes.ts';
 import { synchronize } from './synchronize.ts';
 

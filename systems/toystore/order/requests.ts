@@ -1,16 +1,13 @@
 import querystring from 'node:querystring';
-import type { FastifyRequest } from 'fastify';
 import { HoldfastError } from 'holdfast';
+import type { JsonRouteRequest } from 'holdfast/service';
 import type { ZodType, z } from 'zod';
 import { integerOrText } from '../forms.ts';
 import { canonicalUrl } from '../front-end/aliases.ts';
 import { Purchase } from '../front-end/contract.ts';
 
-/** Each route also accepts one trailing slash. */
-export const routeEndings = ['', '/'];
-
 /** Reads a purchase from `/orders/Tux/1` or `/orders?Tux/1`, or else from the body. */
-export function parsePurchase({ url, body }: FastifyRequest): z.infer<typeof Purchase> {
+export function parsePurchase({ url, body }: JsonRouteRequest): z.infer<typeof Purchase> {
   const [name, quantity] = canonicalUrl(url, 'POST')
     .split('/')
     .slice(2)

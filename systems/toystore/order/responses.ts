@@ -1,6 +1,7 @@
-import type { FastifyReply } from 'fastify';
+import type { JsonRouteResponse } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
-import { errorBody, purchaseRefusalResponses, sendError } from '../errors.ts';
+import { errorBody, errorResponse, purchaseRefusalResponses } from '../errors.ts';
+import { dataResponse } from '../routes.ts';
 import type { OrderResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { FindOrderResult, OrderLog } from './order-replica.ts';
@@ -16,48 +17,43 @@ const failures = {
     'from the same backup',
 } as const;
 
-/** Sends the result of a purchase or of an order query. */
-export function sendOrderResult(
-  reply: FastifyReply,
-  result: OrderResult | FindOrderResult,
-  log: OrderLog,
-): FastifyReply {
+/** Returns the response to a purchase or to an order query. */
+export function responseOf(result: OrderResult | FindOrderResult, log: OrderLog): JsonRouteResponse {
   switch (result.kind) {
     case 'accepted':
-      return reply.send({ data: { order_number: result.number } });
+      return dataResponse({ order_number: result.number });
     case 'found':
-      return reply.send({ data: result.order });
+      return dataResponse(result.order);
     case 'refused':
-      return sendError(reply, ...purchaseRefusalResponses[result.why]);
+      return errorResponse(...purchaseRefusalResponses[result.why]);
     case 'unknown':
-      return sendError(reply, 404, 'order not found');
+      return errorResponse(404, 'order not found');
     case 'busy':
-      return sendError(
-        reply.header('retry-after', limits.retryAfterS),
-        503,
-        'too many orders are looked up',
-      );
-    case 'failed': {
-      if (result.why === 'key-reused') return sendError(reply, 409, failures[result.why]);
-
-      // Insufficient Storage (RFC 4918, 11.5): the caller waits for another replica to lead.
-      const [status, retryAfterS] =
-        result.why === 'full' ? [507, limits.fullRetryAfterS] : [503, limits.retryAfterS];
-      return sendError(reply.header('retry-after', retryAfterS), status, failures[result.why]);
-    }
+      return errorResponse(503, 'too many orders are looked up', retryAfter(limits.retryAfterS));
+    case 'failed':
+      return failureOf(result.why);
     case 'elsewhere':
-      return sendElsewhere(reply, log, result.mayHaveExecuted);
+      return elsewhere(log, result.mayHaveExecuted);
     default:
       return unreachable(result);
   }
 }
 
+const retryAfter = (seconds: number): JsonRouteResponse['headers'] => ({ 'retry-after': String(seconds) });
+
+function failureOf(why: keyof typeof failures): JsonRouteResponse {
+  if (why === 'key-reused') return errorResponse(409, failures[why]);
+  // Insufficient Storage (RFC 4918, 11.5): the caller waits for another replica to lead.
+  if (why === 'full') return errorResponse(507, failures[why], retryAfter(limits.fullRetryAfterS));
+  return errorResponse(503, failures[why], retryAfter(limits.retryAfterS));
+}
+
 /** Misdirected request (RFC 9110, 15.5.20): another replica leads, or none does yet. */
-function sendElsewhere(reply: FastifyReply, log: OrderLog, mayHaveExecuted = false): FastifyReply {
+function elsewhere(log: OrderLog, mayHaveExecuted = false): JsonRouteResponse {
   const { leader } = log.status();
   const message = leader === undefined ? 'there is no leader yet' : `replica ${leader.id} leads`;
   const known = leader === undefined ? null : { id: leader.id, address: leader.address };
   // Set only for a purchase that may complete without a retry.
   const doubt = mayHaveExecuted ? { may_have_executed: true } : {};
-  return reply.code(421).send({ ...errorBody({ status: 421, message }), leader: known, ...doubt });
+  return { status: 421, body: { ...errorBody({ status: 421, message }), leader: known, ...doubt } };
 }

@@ -14,11 +14,11 @@ function followerWith(status) {
     log: { status: () => status },
     replica: { find: (_number, done) => done({ kind: 'elsewhere' }) },
   };
-  const context = { host: {}, env: { variables: {} }, requireCaller: () => async () => {} };
+  const context = { host: {}, env: { variables: {} } };
 
   const app = Fastify();
   onTestFinished(() => app.close());
-  addOrderRoutes(app, parts, context);
+  void addOrderRoutes(app, parts, context);
   return app;
 }
 

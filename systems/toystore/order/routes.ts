@@ -1,11 +1,19 @@
 import { Readable } from 'node:stream';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import { currentContext, currentTraceparent } from 'holdfast/calls';
 import type { Clock } from 'holdfast/host';
-import { admitsLabClients, guardUnlessLab, type ServiceContext } from 'holdfast/service';
+import {
+  admitsLabClients,
+  type JsonRoute,
+  type JsonRouteRequest,
+  type JsonRouteResponse,
+  type ServiceContext,
+  serveRoutes,
+} from 'holdfast/service';
 import { OrderNumber } from '../front-end/contract.ts';
 import { labOrderOf } from '../lab.ts';
+import { dataResponse, routeEndings, withTrailingSlashes } from '../routes.ts';
 import { leaderOnlyParameter, readsPricesHeader } from '../wire.ts';
 import type { OrderBook } from './core/book.ts';
 import { knownOrdersOf } from './known-orders.ts';
@@ -13,8 +21,8 @@ import { limits } from './limits.ts';
 import { ordersToCsv, ordersToJson } from './listing.ts';
 import type { FindOrderResult, OrderLog, OrderReplica } from './order-replica.ts';
 import type { Peers } from './peers.ts';
-import { parsePurchase, parseRequest, routeEndings } from './requests.ts';
-import { sendOrderResult } from './responses.ts';
+import { parsePurchase, parseRequest } from './requests.ts';
+import { responseOf } from './responses.ts';
 import { lastOrderIfLeading, synchronize } from './synchronize.ts';
 
 export interface OrderRoutesOptions {
@@ -26,11 +34,6 @@ export interface OrderRoutesOptions {
 
 interface Numbered {
   readonly Params: { readonly number: string };
-}
-
-interface OrderQuery {
-  readonly Params: { readonly number?: string };
-  readonly Querystring: Readonly<Record<string, unknown>>;
 }
 
 /** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
@@ -56,58 +59,71 @@ export function addPublicRoutes(app: FastifyInstance, { book, log }: OrderRoutes
   }
 }
 
-/** Registers the internal routes. */
+/** Registers the internal routes, which are served over HTTP and over links. */
 export function addOrderRoutes(
   app: FastifyInstance,
   options: OrderRoutesOptions,
   context: ServiceContext,
-): void {
-  const { log } = options;
-  const { clock } = context.host;
-  const guard = { onRequest: guardUnlessLab(context.env, context.requireCaller('toystore')) };
+): Promise<void> {
+  const isLab = admitsLabClients(context.env);
+  const callers = isLab ? undefined : ['toystore'];
   const purchase = purchaseHandler(options, context);
-  const queryOrder = orderQueryHandler(options, admitsLabClients(context.env));
-  for (const end of routeEndings) {
-    app.post(`/orders${end}`, guard, purchase);
-    app.post(`/orders/:name/:quantity${end}`, guard, purchase);
-    app.get<OrderQuery>(`/orders/:number${end}`, guard, queryOrder);
-    app.get<OrderQuery>(`/orders${end}`, guard, queryOrder);
-    app.get<OrderQuery>(`/synchronize${end}`, guard, async ({ query }, reply) => {
-      const isLeaderOnly = leaderOnlyParameter in query;
-      const last = await (isLeaderOnly ? lastOrderIfLeading(options) : synchronize(options, clock));
-      if (last === undefined) return sendOrderResult(reply, { kind: 'elsewhere' }, log);
-      return { message: 'This replica has every committed order', order_number: last };
-    });
+  const queryOrder = orderQueryHandler(options, isLab);
+
+  async function synchronizeOrders({ query }: JsonRouteRequest): Promise<JsonRouteResponse> {
+    const isLeaderOnly = leaderOnlyParameter in query;
+    const last = await (isLeaderOnly
+      ? lastOrderIfLeading(options)
+      : synchronize(options, context.host.clock));
+    if (last === undefined) return responseOf({ kind: 'elsewhere' }, options.log);
+    return { status: 200, body: { message: 'This replica has every committed order', order_number: last } };
   }
+
+  const routes: JsonRoute[] = [
+    { method: 'POST', path: '/orders', callers, handle: purchase },
+    { method: 'POST', path: '/orders/:name/:quantity', callers, handle: purchase },
+    { method: 'GET', path: '/orders/:number', callers, handle: queryOrder },
+    { method: 'GET', path: '/orders', callers, handle: queryOrder },
+    { method: 'GET', path: '/synchronize', callers, handle: synchronizeOrders },
+  ];
+  return serveRoutes(app, context, withTrailingSlashes(routes));
 }
 
-/** The handler returns nothing, because it responds from a callback. */
-function purchaseHandler({ log, replica }: OrderRoutesOptions, { host }: ServiceContext) {
-  return (request: FastifyRequest, reply: FastifyReply): void => {
+/** The leader drops a purchase when its caller's connection closes, on either transport. */
+function purchaseHandler(
+  { log, replica }: OrderRoutesOptions,
+  { host }: ServiceContext,
+): JsonRoute['handle'] {
+  return async (request) => {
     const purchase = parsePurchase(request);
     if (purchase.name.length > limits.nameCharactersMax) {
-      sendOrderResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
-      return;
+      return responseOf({ kind: 'refused', why: 'unknown-product' }, log);
     }
 
     const key = String(
       request.headers['idempotency-key'] || Buffer.from(host.random.bytes(16)).toString('hex'),
     );
     const order = { ...purchase, key, timeoutMs: timeLeft(host.clock), traceparent: currentTraceparent() };
-    const leave = replica.order(order, (result) => sendOrderResult(reply, result, log));
-    reply.raw.once('close', () => {
-      leave();
-      // End the response, so that the service counts the request as finished.
-      if (!reply.raw.writableEnded) reply.raw.end();
+
+    return new Promise((resolve) => {
+      const leave = replica.order(order, (result) => resolve(responseOf(result, log)));
+      request.onClose(() => {
+        leave();
+        // No caller reads this response. It lets the service count the request as finished.
+        resolve({ status: 204 });
+      });
     });
   };
 }
 
-function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: boolean) {
+function orderQueryHandler(
+  { book, log, replica }: OrderRoutesOptions,
+  isLab: boolean,
+): JsonRoute['handle'] {
   const findAsLeader = (number: number) =>
     new Promise<FindOrderResult>((resolve) => replica.find(number, resolve));
 
-  return async ({ params, query }: FastifyRequest<OrderQuery>, reply: FastifyReply) => {
+  return async ({ params, query }) => {
     // An impossible order number is not rejected here, because only the leader may report an order as
     // missing.
     const number = parseRequest(
@@ -115,7 +131,7 @@ function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: bo
       params.number ?? String(query.order_number).replace(/\/$/, ''),
     );
     let result = await findAsLeader(number);
-    if (leaderOnlyParameter in query) return sendOrderResult(reply, result, log);
+    if (leaderOnlyParameter in query) return responseOf(result, log);
 
     // A replica that cannot campaign, as on a full disk, still names a leader that has died.
     const { leader, problem } = log.status();
@@ -126,7 +142,7 @@ function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: bo
     if (order !== undefined && mayLackLeader) result = { kind: 'found', order };
 
     const isFinal = result.kind === 'found' || result.kind === 'unknown';
-    return isLab && isFinal ? { data: labOrderOf(order) } : sendOrderResult(reply, result, log);
+    return isLab && isFinal ? dataResponse(labOrderOf(order)) : responseOf(result, log);
   };
 }
 

@@ -50,7 +50,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
 
       acceptForms(app);
       addPublicRoutes(app, { book, log, replica, peers });
-      addOrderRoutes(app, { book, log, replica, peers }, context);
+      await addOrderRoutes(app, { book, log, replica, peers }, context);
       addReplicationRoutes(app, { book, log, replica, peers }, context);
       // Close hooks run in reverse order, so the log closes after the replica.
       app.addHook('onClose', () => peers.close());
