@@ -76,6 +76,13 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
     'main.ts',
     'bin.mjs',
   ],
+  'src/storage/replicated-log/core': [
+    'raft',
+    'events.ts',
+    'additions',
+    ['problem.ts', 'status-changes.ts'],
+    'replica.ts',
+  ],
   'systems/barbershop': [otherParts, ['authen', 'chat', 'booking', 'analytics'], 'system.ts'],
   'systems/barbershop/authen': [
     ['core', 'limits.ts'],
