@@ -1,3 +1,4 @@
+import { callLinkPreface } from '../../../network/calls/serving/index.ts';
 import { linkMagic } from '../../../network/link/index.ts';
 import { http2Frames, startsWithHttp2Preface } from '../../virtual-node/index.ts';
 import { limits } from '../primitives/limits.ts';
@@ -77,7 +78,7 @@ export class ConnectionMessageParser {
 
   #frames(bytes: Buffer, isClient: boolean): LoggedNetworkMessage[] {
     const messages: LoggedNetworkMessage[] = [];
-    let offset = bytes.subarray(0, linkMagic.length).equals(linkMagic) ? linkMagic.length : 0;
+    let offset = linkOpeningLengthOf(bytes);
     while (offset + 12 <= bytes.length) {
       const type = bytes[offset + 4];
       const id = bytes.readUInt32BE(offset + 8);
@@ -160,8 +161,17 @@ export class ConnectionMessageParser {
   }
 }
 
+/** The number of bytes with which a link opens, before its first frame. It is 0 for any other bytes. */
+function linkOpeningLengthOf(bytes: Buffer): number {
+  let length = 0;
+  for (const opening of [callLinkPreface, linkMagic]) {
+    if (bytes.subarray(length, length + opening.length).equals(opening)) length += opening.length;
+  }
+  return length;
+}
+
 function protocolOf(bytes: Buffer): Protocol {
-  if (bytes.subarray(0, linkMagic.length).equals(linkMagic)) return 'link';
+  if (linkOpeningLengthOf(bytes) > 0) return 'link';
   if (startsWithHttp2Preface(bytes)) return 'HTTP/2';
   return /^[A-Z]+ (\/|http)/.test(bytes.toString('latin1', 0, 16)) ? 'http' : 'TCP';
 }
