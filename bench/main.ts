@@ -9,6 +9,7 @@ import { ensureSharedBuild } from '../tools/build/ensure.ts';
 const benches: Readonly<Record<string, () => Promise<void>>> = {
   service: async () => (await import('./service/bench.ts')).benchServiceOverhead(),
   gateway: async () => (await import('./gateway/bench.ts')).benchGateway(),
+  'gateway-service': async () => (await import('./gateway/with-service.ts')).benchGatewayWithService(),
   'gateway-tls': async () => (await import('./gateway/tls.ts')).benchGatewayTls(),
   calls: async () => (await import('./calls/bench.ts')).benchServiceCalls(),
   compare: async () => (await import('./compare/bench.ts')).benchFrameworkComparison(),
@@ -23,6 +24,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   'stores-release': async () => (await import('./log/release.ts')).benchStoresAgainstRelease(),
   toystore: async () => (await import('./toystore/bench.ts')).benchToystore(),
   'toystore-cache': async () => (await import('./toystore/cache.ts')).benchToystoreCache(),
+  'toystore-release': async () => (await import('./toystore/release.ts')).benchToystoreAgainstRelease(),
   collector: async () => (await import('./collector/bench.ts')).benchCollector(),
   console: async () => (await import('./console/bench.ts')).benchConsole(),
   telemetry: async () => (await import('./telemetry/bench.ts')).benchTelemetry(),

@@ -34,11 +34,16 @@ const buyerCount = 200;
 const metricsToken = randomUUID();
 const serveEnv = { HOLDFAST_METRICS_TOKEN: metricsToken };
 
+const plain = 'one transaction';
+const withQueue = 'graphile-worker';
+
 const starters: Readonly<Record<string, (place: ShopStorageConfig) => Promise<RunningShop>>> = {
-  'by hand': (place) => startComparisonShop(place, 'by-hand'),
+  [plain]: (place) => startComparisonShop(place, 'plain'),
+  [withQueue]: (place) => startComparisonShop(place, 'graphile-worker'),
   DBOS: (place) => startComparisonShop(place, 'dbos'),
   serve: (place) => startShopInOneProcess(place, serveEnv),
-  ...(released && { 'serve of 0.7.0': (place) => startShopInOneProcess(place, serveEnv, released) }),
+  'serve on SQLite': (place) => startShopInOneProcess({ ...place, postgres: undefined }, serveEnv),
+  ...(released && { 'serve of BASELINE': (place) => startShopInOneProcess(place, serveEnv, released) }),
   up: startShopUnderSupervisor,
 };
 
@@ -50,8 +55,8 @@ interface Idle {
 }
 
 /**
- * Compares the shop project that `holdfast init` generates with a hand-written implementation and one on
- * DBOS.
+ * Compares the shop project that `holdfast init` generates with the same shop on plain SQL, on
+ * graphile-worker and on DBOS.
  */
 export async function benchShop(): Promise<void> {
   await using stack = new AsyncDisposableStack();
@@ -91,7 +96,7 @@ export async function benchShop(): Promise<void> {
     `- Of ${overload.sentCount} orders in ${overloadS} s, ${statusText(overload.countByStatus)}.`,
   ];
   writeBenchmarkReport('shop', [
-    { title: 'An order on PostgreSQL', lines: ordersTable(samples, idle) },
+    { title: 'An order', lines: ordersTable(samples, idle) },
     { title: '`serve` when it is new, and under pressure', lines: pressure },
     {
       title: 'Summary',
@@ -138,7 +143,7 @@ const ratioOf = (samples: Samples, name: string, peer: string): number =>
   throughputSummaryRows(samples, peer).find((row) => row.name === name)?.ratio ?? Number.NaN;
 
 function ordersTable(samples: Samples, idle: ReadonlyMap<string, Idle>): string[] {
-  const lines = throughputSummaryRows(samples, 'by hand').map(({ name, perS, cpuUs, ratio }) => {
+  const lines = throughputSummaryRows(samples, withQueue).map(({ name, perS, cpuUs, ratio }) => {
     const postgresUs = median(must(samples.get(name), 'samples').map(({ postgresCpuUs }) => postgresCpuUs));
     const { memoryMib, cpuShare } = must(idle.get(name), 'idle figures');
     const cells = [
@@ -149,7 +154,7 @@ function ordersTable(samples: Samples, idle: ReadonlyMap<string, Idle>): string[
     return `| ${cells.join(' | ')} |`;
   });
   return [
-    '| | orders/s | / by hand | / DBOS | Node CPU us | PostgreSQL CPU us | idle MiB | idle CPU |',
+    '| | orders/s | / graphile-worker | / DBOS | Node CPU us | PostgreSQL CPU us | idle MiB | idle CPU |',
     `|---|${'---:|'.repeat(7)}`,
     ...lines,
   ];
@@ -160,10 +165,13 @@ function keyFigures(samples: Samples, idle: Idle, retryCount: number, goodShare:
     const ratio = ratioOf(samples, name, peer);
     return formatFigure(`\`${name}\`, throughput / ${peer}`, ratio.toFixed(2));
   };
+  const { cpuRatio = Number.NaN } =
+    throughputSummaryRows(samples, plain).find(({ name }) => name === 'serve') ?? {};
   const failures = `serialization failures in the first ${firstOrders} orders of \`serve\``;
   return [
     against('serve', 'DBOS'),
-    against('serve', 'by hand'),
+    against('serve', withQueue),
+    formatFigure(`\`serve\`, CPU / ${plain}`, cpuRatio.toFixed(1)),
     against('up', 'DBOS'),
     formatFigure('idle memory of `serve`, in MiB', idle.memoryMib.toFixed(0)),
     formatFigure('idle share of a core under `serve`', `${(100 * idle.cpuShare).toFixed(1)} %`),
@@ -173,10 +181,11 @@ function keyFigures(samples: Samples, idle: Idle, retryCount: number, goodShare:
 }
 
 const method = [
-  '`npm run bench -- shop`. All shops run at once on one PostgreSQL server with fsync on, and are loaded in',
-  `turn by ${shopLoadClientCount} customers in a closed loop. The customers share the two cores.`,
+  '`npm run bench -- shop`. All shops run at once, and all but `serve on SQLite` share one PostgreSQL',
+  'server with fsync on. SQLite is the default of `serve`.',
+  `They are loaded in turn by ${shopLoadClientCount} customers in a closed loop. The customers share the two cores.`,
   `After ${warmUpOrders} orders, medians of ${rounds} rounds of ${ordersPerRound}.`,
-  '`BASELINE` names an installed checkout of 0.7.0, whose `serve` is measured too.',
+  '`BASELINE` names an installed checkout, whose `serve` is measured too.',
   'A round ends when the last order has its mail.',
   `Idle figures are taken over ${idleS.measured} s, at least ${idleS.before} s after the start.`,
   '',
@@ -184,7 +193,9 @@ const method = [
   '  deduplicated call and an event, in serializable transactions.',
   '  `serve` keeps metrics and logs each order.',
   '  `up` has two instances of each service, and also exports traces to its collector.',
-  '- By hand: Fastify, prepared statements, and graphile-worker with batching for the mail. It has no saga,',
-  '  so a crash can leave a customer charged, and it has no gateway, log or metrics.',
+  '- One transaction: Fastify and three prepared statements in one transaction, as plain hand-written code',
+  '  with one database would be. It has no saga, queue, gateway, log or metrics.',
+  '- graphile-worker: Fastify, prepared statements, and a job of that queue for each mail, with batching. It',
+  '  has no saga, so a crash can leave a customer charged, and it has no gateway, log or metrics.',
   '- DBOS: Fastify and one workflow of three steps, each a prepared statement, with no log or tracing.',
 ];

@@ -65,7 +65,7 @@ export async function startShopInOneProcess(
   const log = fs.openSync(path.join(folder, 'serve.log'), 'w');
   const child = spawn(process.execPath, [path.join(checkout, 'src/cli/bin.mjs'), 'serve'], {
     cwd: folder,
-    env: { ...process.env, DATABASE_URL: await createDatabase(place), ...env },
+    env: { ...process.env, DATABASE_URL: place.postgres && (await createDatabase(place)), ...env },
     stdio: ['ignore', log, 'inherit'],
   });
   fs.closeSync(log);
@@ -113,7 +113,7 @@ export async function startShopUnderSupervisor(place: ShopStorageConfig): Promis
 
 export async function startComparisonShop(
   place: ShopStorageConfig,
-  program: 'by-hand' | 'dbos',
+  program: 'plain' | 'graphile-worker' | 'dbos',
 ): Promise<RunningShop> {
   const file = path.join(import.meta.dirname, 'peers', `${program}.ts`);
   const { port, pid, stop } = await startMeasuredProcess(file, [], {

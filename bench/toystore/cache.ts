@@ -1,30 +1,20 @@
 import { must } from 'holdfast/std';
 import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { createBenchDataFolder } from '../kvs/disk.ts';
-import { requireProgram, wrk } from '../measure/programs.ts';
+import { requireProgram } from '../measure/programs.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, runBenchmarkRounds, type ThroughputSample } from '../measure/rounds.ts';
+import { median, runBenchmarkRounds } from '../measure/rounds.ts';
+import { runJob, type ToystoreJob, type ToystoreJobSample } from './jobs.ts';
 import { orderWrkScriptPath } from './orders.ts';
 import { expectedCatalogProduct } from './settings.ts';
-import { cpuTimesOf, startToystore } from './store.ts';
+import { startToystore } from './store.ts';
 
 const roundCount = 7;
 const runSeconds = 1;
 const warmUpSeconds = 5;
 
-interface Job {
-  readonly name: string;
-  readonly path: string;
-  readonly script?: string;
-  readonly connections: number;
-}
-
-interface Sample extends ThroughputSample {
-  readonly p50Ms: number;
-}
-
 const lookupPath = `/products/${expectedCatalogProduct.name}`;
-const jobs: readonly Job[] = [
+const jobs: readonly ToystoreJob[] = [
   { name: 'a lookup of one toy', path: lookupPath, connections: 1 },
   { name: 'an order', path: '', script: orderWrkScriptPath, connections: 1 },
   { name: 'an order', path: '', script: orderWrkScriptPath, connections: 5 },
@@ -49,9 +39,9 @@ export async function benchToystoreCache(): Promise<void> {
   try {
     for (const cache of ['on', 'off']) stores.set(cache, await startToystore(folder, { CACHE: cache }));
     for (const job of jobs) {
-      for (const store of stores.values()) await run(store, job, warmUpSeconds);
+      for (const store of stores.values()) await runJob(store, job, warmUpSeconds);
       const samples = await runBenchmarkRounds([...stores.keys()], roundCount, (cache) =>
-        run(must(stores.get(cache), 'a store'), job, runSeconds),
+        runJob(must(stores.get(cache), 'a store'), job, runSeconds),
       );
       lines.push(rowOf(job, samples.get('on') ?? [], samples.get('off') ?? []));
     }
@@ -65,21 +55,11 @@ export async function benchToystoreCache(): Promise<void> {
   ]);
 }
 
-async function run(store: ToystoreUnderTest, job: Job, seconds: number): Promise<Sample> {
-  const { name, path, ...options } = job;
-  const beforeUs = await totalCpuUsOf(store);
-  const { perS, p50Ms, requests, errors } = wrk(`${store.frontEnd.url}${path}`, { ...options, seconds });
-  if (errors > 0) throw new Error(`${errors} requests for ${name} failed.`);
-  return { perS, p50Ms, cpuUs: ((await totalCpuUsOf(store)) - beforeUs) / requests };
-}
-
-async function totalCpuUsOf(store: ToystoreUnderTest): Promise<number> {
-  const times = await cpuTimesOf(store);
-  const secondFollowerUs = times.get('each follower') ?? 0;
-  return [...times.values()].reduce((sum, us) => sum + us, secondFollowerUs);
-}
-
-function rowOf({ name, connections }: Job, on: readonly Sample[], off: readonly Sample[]): string {
+function rowOf(
+  { name, connections }: ToystoreJob,
+  on: readonly ToystoreJobSample[],
+  off: readonly ToystoreJobSample[],
+): string {
   const ratios = on.map(({ p50Ms }, round) => p50Ms / must(off[round], 'a round').p50Ms);
   const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
   const latencies = [on, off].map((samples) => median(samples.map(({ p50Ms }) => p50Ms)).toFixed(2));

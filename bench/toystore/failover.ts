@@ -4,27 +4,38 @@ import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.
 import { expectedCatalogProduct, failoverBenchRoundCount } from './settings.ts';
 
 const settledWithinMs = 30_000;
+const ordersBeforeKill = 20;
 
-/**
- * Measures the milliseconds from a kill -9 of the leader until the response to an order sent at that moment.
- * Each round waits until the killed replica is back and has all orders.
- */
+/** Returns the times of many failovers in ascending order. */
 export async function measureFailover(store: ToystoreUnderTest): Promise<readonly number[]> {
   const tookMs: number[] = [];
-  await mustSell(store);
   while (tookMs.length < failoverBenchRoundCount) {
-    const leader = must(await store.leader(), 'the leader');
-    const fromMs = performance.now();
-    const killed = leader.kill();
-    await mustSell(store);
-    tookMs.push(performance.now() - fromMs);
-    await killed;
-    await leader.start();
-    await until(async () => (await store.leader()) !== undefined, 'there is a leader', settledWithinMs);
-    await store.exports();
+    tookMs.push(await measureOneFailover(store));
     if (tookMs.length % 10 === 0) console.log(`${tookMs.length} leaders killed`);
   }
   return tookMs.sort((one, other) => one - other);
+}
+
+/**
+ * Measures the milliseconds from a kill -9 of the leader until the response to an order sent at that moment.
+ * It then waits until the killed replica is back, has all orders, and leads again.
+ */
+export async function measureOneFailover(store: ToystoreUnderTest): Promise<number> {
+  // These orders give the front end time to open its link to the leader.
+  for (let order = 0; order < ordersBeforeKill; order++) await mustSell(store);
+
+  const leader = must(await store.leader(), 'the leader');
+  const fromMs = performance.now();
+  const killed = leader.kill();
+  await mustSell(store);
+  const tookMs = performance.now() - fromMs;
+
+  await killed;
+  await leader.start();
+  const preferred = store.replicas.at(-1);
+  await until(async () => (await store.leader()) === preferred, 'the last replica leads', settledWithinMs);
+  await store.exports();
+  return tookMs;
 }
 
 async function mustSell(store: ToystoreUnderTest): Promise<void> {

@@ -8,14 +8,19 @@ const leadsWithinMs = 60_000;
 /** The CPU time of each of the store's processes, in microseconds. */
 export type ProcessCpuTimes = ReadonlyMap<string, number>;
 
-/** Starts a whole store with its data in `folder`. Resolves when the preferred order replica leads. */
+/**
+ * Starts a whole store with its data in `folder`, from the checkout at `root` or from this one. Resolves when
+ * the preferred order replica leads.
+ */
 export async function startToystore(
   folder: string,
   env: Readonly<Record<string, string>> = {},
+  root = '',
 ): Promise<ToystoreUnderTest> {
   // The processes create their data folders in the temporary directory, which may otherwise be in memory.
   process.env.TMPDIR = folder;
   const store = await ToystoreUnderTest.start({
+    root,
     toys: initialToyStock,
     env: { HOLDFAST_FAULTS: 'off', ...env },
   });

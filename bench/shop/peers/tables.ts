@@ -1,4 +1,4 @@
-// The tables, input and routes that both comparison shops share with the project that `holdfast init`
+// The tables, input and routes that the comparison shops share with the project that `holdfast init`
 // generates.
 
 import type { AddressInfo } from 'node:net';

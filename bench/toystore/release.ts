@@ -1,0 +1,99 @@
+import path from 'node:path';
+import { must } from 'holdfast/std';
+import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
+import { createBenchDataFolder } from '../kvs/disk.ts';
+import { findBaseline } from '../measure/baseline.ts';
+import { requireProgram } from '../measure/programs.ts';
+import { writeBenchmarkReport } from '../measure/report.ts';
+import { median, rotateCandidatesForRound, runBenchmarkRounds } from '../measure/rounds.ts';
+import { measureOneFailover } from './failover.ts';
+import { runJob, type ToystoreJob, type ToystoreJobSample } from './jobs.ts';
+import { orderWrkScriptPath } from './orders.ts';
+import { startToystore } from './store.ts';
+
+const roundCount = 7;
+const runSeconds = 2;
+const warmUpSeconds = 5;
+const failoverCount = 15;
+
+const missScriptPath = path.join(import.meta.dirname, 'misses.lua');
+const jobs: readonly ToystoreJob[] = [
+  { name: 'an order', path: '', script: orderWrkScriptPath, connections: 5 },
+  { name: 'an order', path: '', script: orderWrkScriptPath, connections: 1 },
+  { name: 'a cache miss', path: '', script: missScriptPath, connections: 5 },
+  { name: 'a cache miss', path: '', script: missScriptPath, connections: 1 },
+];
+
+type Stores = ReadonlyMap<string, ToystoreUnderTest>;
+
+const method = [
+  '`BASELINE=<checkout> npm run bench -- toystore-release`. A whole store of each checkout runs from its',
+  'sources, with a cache of one toy. wrk loads one store at a time, on loopback.',
+  `Medians of ${roundCount} alternating rounds of ${runSeconds} s, after ${warmUpSeconds} s to warm up.`,
+  'Ratios are within a round. CPU is that of all five processes.',
+  `Failover is the time from \`kill -9\` of the leader to the next order,`,
+  `${failoverCount} times at each store.`,
+];
+
+/** Compares the toy store with that of the installed checkout in `BASELINE`. */
+export async function benchToystoreAgainstRelease(): Promise<void> {
+  const baseline = findBaseline();
+  if (baseline === undefined) return;
+  requireProgram('wrk', 'wrk');
+
+  await using cleanUp = new AsyncDisposableStack();
+  const folder = createBenchDataFolder();
+  const stores = new Map<string, ToystoreUnderTest>();
+  for (const [name, root] of Object.entries({ now: '', baseline: baseline.root })) {
+    const store = await startToystore(folder, { CACHE_SIZE: '1', HOLDFAST_BUILD: 'off' }, root);
+    stores.set(
+      name,
+      cleanUp.adopt(store, (each) => each.stop()),
+    );
+  }
+
+  const { version } = baseline;
+  const figures = ['CPU us', 'p50 ms', 'p99 ms'].flatMap((figure) => [figure, `in ${version}`]);
+  const lines = [
+    `| job | clients | CPU / ${version} | ${figures.join(' | ')} |`,
+    `|---|${'---:|'.repeat(8)}`,
+  ];
+  for (const job of jobs) lines.push(await compareJob(job, stores));
+
+  writeBenchmarkReport('toystore-release', [
+    { title: 'Requests', lines },
+    { title: 'Failover', lines: await compareFailover(stores, version) },
+    { title: 'Method', lines: method },
+  ]);
+}
+
+async function compareJob(job: ToystoreJob, stores: Stores): Promise<string> {
+  for (const store of stores.values()) await runJob(store, job, warmUpSeconds);
+  const samples = await runBenchmarkRounds([...stores.keys()], roundCount, (name) =>
+    runJob(must(stores.get(name), 'a store'), job, runSeconds),
+  );
+
+  const now = samples.get('now') ?? [];
+  const before = samples.get('baseline') ?? [];
+  const cpuRatio = median(now.map(({ cpuUs }, round) => cpuUs / must(before[round], 'a round').cpuUs));
+  const both = (figure: keyof ToystoreJobSample, digits: number): string[] =>
+    [now, before].map((each) => median(each.map((sample) => sample[figure])).toFixed(digits));
+
+  const figures = [...both('cpuUs', 0), ...both('p50Ms', 2), ...both('p99Ms', 2)];
+  return `| ${[job.name, job.connections, cpuRatio.toFixed(2), ...figures].join(' | ')} |`;
+}
+
+async function compareFailover(stores: Stores, version: string): Promise<string[]> {
+  const timesMs = new Map<string, number[]>([...stores.keys()].map((name) => [name, []]));
+  for (let round = 1; round <= failoverCount; round++) {
+    for (const [name, store] of rotateCandidatesForRound(round, [...stores])) {
+      timesMs.get(name)?.push(await measureOneFailover(store));
+    }
+  }
+
+  const rows = [...timesMs].map(([name, times]) => {
+    const label = name === 'now' ? 'now' : version;
+    return `| ${label} | ${median(times).toFixed(0)} | ${Math.max(...times).toFixed(0)} |`;
+  });
+  return ['| | median ms | longest ms |', '|---|---:|---:|', ...rows];
+}
