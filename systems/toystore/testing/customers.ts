@@ -20,13 +20,23 @@ export class RecordingTestCustomers {
   longestMs = 0;
   readonly #store: ToystoreUnderTest;
   readonly #toys: readonly string[];
-  readonly #work: Promise<unknown>;
+  readonly #prngs: readonly Prng[];
+  #work: Promise<unknown>;
   #isOver = false;
 
   constructor(store: ToystoreUnderTest, toys: readonly string[], count = 5) {
     this.#store = store;
     this.#toys = toys;
-    this.#work = Promise.all(Array.from({ length: count }, (_, index) => this.#buy(new Prng(index))));
+    this.#prngs = Array.from({ length: count }, (_, index) => new Prng(index));
+    this.#work = this.#buyAll();
+  }
+
+  /** Lets the purchases in flight end, runs `work`, and then goes on buying. */
+  async holdDuring(work: () => Promise<void>): Promise<void> {
+    await this.leave();
+    await work();
+    this.#isOver = false;
+    this.#work = this.#buyAll();
   }
 
   /** Stops buying, and resolves when every customer has its last response. */
@@ -34,6 +44,10 @@ export class RecordingTestCustomers {
     this.#isOver = true;
     await this.#work;
     return this;
+  }
+
+  #buyAll(): Promise<unknown> {
+    return Promise.all(this.#prngs.map((prng) => this.#buy(prng)));
   }
 
   async #buy(prng: Prng): Promise<void> {
