@@ -183,7 +183,8 @@ function keyFigures(samples: Samples, idle: Idle, retryCount: number, goodShare:
 const method = [
   '`npm run bench -- shop`. All shops run at once, and all but `serve on SQLite` share one PostgreSQL',
   'server with fsync on. SQLite is the default of `serve`.',
-  `They are loaded in turn by ${shopLoadClientCount} customers in a closed loop. The customers share the two cores.`,
+  `They are loaded in turn by ${shopLoadClientCount} customers in a closed loop.`,
+  'The customers share the two cores.',
   `After ${warmUpOrders} orders, medians of ${rounds} rounds of ${ordersPerRound}.`,
   '`BASELINE` names an installed checkout, whose `serve` is measured too.',
   'A round ends when the last order has its mail.',
