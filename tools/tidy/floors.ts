@@ -76,6 +76,18 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
     'main.ts',
     'bin.mjs',
   ],
+  'src/storage/causal-store/core': [
+    ['data', 'reports.ts'],
+    ['durable', 'results.ts'],
+    ['events.ts', 'options.ts'],
+    ['effects.ts', 'peers'],
+    'snapshots',
+    ['replay.ts', 'replication'],
+    ['membership', 'requests'],
+    'parts.ts',
+    ['on-durable.ts', 'on-peer.ts'],
+    'replica.ts',
+  ],
   'src/storage/replicated-log/core': [
     'raft',
     'events.ts',
