@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+import { renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestFolder, watchTimeoutMs } from '../testing/harness.ts';
@@ -112,6 +114,26 @@ it('--watch applies an edit that was saved before it began to watch', async () =
   expect(up.out).not.toContain('restarting back');
 });
 
+it('--watch follows an import into a folder that is created later, or replaced', async () => {
+  const { folder, get } = project();
+  const up = await folder.up(['--watch']);
+  await up.sees(/Watching for changes/, watchTimeoutMs);
+  const served = () => expect.poll(() => get('/count'), { timeout: watchTimeoutMs });
+
+  folder.write('front.ts', `import { n } from './lib/parts/n.ts';${front().replace('back.count()', 'n')}`);
+  await up.sees(/front is not restarted/, watchTimeoutMs);
+  folder.write('lib/parts/n.ts', 'export const n = 41;');
+  await served().toBe('200 41');
+
+  folder.write('next/parts/n.ts', 'export const n = 42;');
+  renameSync(join(folder.path, 'lib'), join(folder.path, 'former'));
+  renameSync(join(folder.path, 'next'), join(folder.path, 'lib'));
+  await served().toBe('200 42');
+
+  folder.write('lib/parts/n.ts', 'export const n = 43;');
+  await served().toBe('200 43');
+});
+
 it('--watch says how to apply a new SQL migration, and does not apply it', async () => {
   const { folder } = project();
   const database = "database: { migrations: migrationsIn('sql') }";
@@ -126,4 +148,7 @@ it('--watch says how to apply a new SQL migration, and does not apply it', async
   await up.sees(/sql.002_second\.sql has changed\. .*holdfast restart front/);
   await up.sees(/Watching for changes/, watchTimeoutMs);
   expect((await folder.row('front-1')).pid).toBe(pid);
+
+  rmSync(join(folder.path, 'sql/002_second.sql'));
+  await up.sees(/sql.002_second\.sql has been removed/);
 });

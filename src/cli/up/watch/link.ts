@@ -34,12 +34,21 @@ function filesOf(modules: readonly string[]): string[] {
 enableTypeScript();
 registerHooks({
   resolve(specifier, context, next) {
-    const resolved = next(specifier, context);
     const { parentURL = '' } = context;
-    if (isEditable(parentURL) && isEditable(resolved.url)) {
-      addImport(fileURLToPath(parentURL), fileURLToPath(resolved.url));
+    const noteImport = (url: string): void => {
+      if (isEditable(parentURL) && isEditable(url)) addImport(fileURLToPath(parentURL), fileURLToPath(url));
+    };
+
+    try {
+      const resolved = next(specifier, context);
+      noteImport(resolved.url);
+      return resolved;
+    } catch (error) {
+      // A missing file is listed too, so that the parent notices when it appears.
+      if (specifier.startsWith('.') && isEditable(parentURL))
+        noteImport(new URL(specifier, parentURL).href);
+      throw error;
     }
-    return resolved;
   },
   load(url, context, next) {
     const loaded = next(url, context);

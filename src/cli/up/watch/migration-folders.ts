@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { type FSWatcher, watch } from 'node:fs';
+import { existsSync, type FSWatcher, watch } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
@@ -38,7 +38,10 @@ export class MigrationFolderWatcher {
     let debounce: NodeJS.Timeout | undefined;
     const report = (): void => {
       const remedy = `When it is complete, apply it with: npx holdfast restart ${service}`;
-      for (const file of changed) say(`${displayPath(file, this.#projectFolder)} has changed. ${remedy}`);
+      for (const file of changed) {
+        const what = existsSync(file) ? `has changed. ${remedy}` : 'has been removed.';
+        say(`${displayPath(file, this.#projectFolder)} ${what}`);
+      }
       changed.clear();
     };
 

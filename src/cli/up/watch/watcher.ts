@@ -1,4 +1,3 @@
-import { type FSWatcher, statSync, watch } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describeError, must } from '../../../foundation/std/index.ts';
@@ -10,6 +9,7 @@ import type { ProcessFleet } from '../driver/fleet.ts';
 import type { SupervisedProcess } from '../driver/member.ts';
 import { type GatewayRoutes, transactionModulesOf } from '../gateway-routes.ts';
 import type { UpCommandOptions } from '../options.ts';
+import { FileWatcher } from './file-watcher.ts';
 import {
   checkCommandSources,
   checkTogether,
@@ -48,8 +48,7 @@ export class SourceWatcher {
   readonly #folder: string;
   readonly #services: ReadonlyMap<string, readonly SupervisedProcess[]>;
   readonly #sources = new Map<string, ServiceSourceFiles>();
-  /** Folders are watched, because editors replace a file on save, which ends a watch on the file itself. */
-  readonly #watches = new Map<string, FSWatcher>();
+  readonly #files: FileWatcher;
   #changed = new Set<string>();
   #debounce: NodeJS.Timeout | undefined;
   /** Changes are handled one batch after the other. */
@@ -62,6 +61,11 @@ export class SourceWatcher {
     this.#gateway = options.topology.gateway;
     this.#processesText = JSON.stringify(options.topology.processes);
     this.#services = Map.groupBy(fleet.members, ({ spec }) => spec.service);
+    this.#files = new FileWatcher({
+      folder: this.#folder,
+      onChange: (file) => this.#noteChange(file),
+      onError: (error) => this.#say(`--watch: ${describeError(error)}`),
+    });
   }
 
   start(): void {
@@ -71,12 +75,14 @@ export class SourceWatcher {
   /** Finds the files of every process, and of `up` and its config, and begins to watch them. */
   async #scan(): Promise<void> {
     const { configFile } = this.#options;
+    // No watch has seen what was saved since the start of `up`.
+    const sinceMs = performance.timeOrigin;
     const services = [...this.#services.keys()];
     const serviceModules = services.flatMap((service) => this.#entryModulesOf(service));
     const check = await checkTogether([...serviceModules, upCommandFile, configFile]);
 
     for (const service of services) {
-      const { files } = await this.#inspect(service, new Set(), check);
+      const { files } = await this.#inspect(service, new Set(), check, sinceMs);
       const isCommand = this.#specOf(service).program?.command !== undefined;
       if (isCommand && files.length === 0)
         this.#say(`${service} is not watched: list its files in \`watch\`.`);
@@ -85,15 +91,8 @@ export class SourceWatcher {
     this.#config = await check([configFile]);
 
     const otherFiles = [configFile, join(this.#folder, '.env'), ...this.#ownFiles, ...this.#config.files];
-    this.#watch(otherFiles);
+    this.#files.add(otherFiles, sinceMs);
     this.#say('Watching for changes.');
-
-    // No watch has seen what was saved between the start of `up` and now.
-    const serviceFiles = [...this.#sources.values()].flatMap(({ files }) => files);
-    for (const file of new Set([...serviceFiles, ...otherFiles])) {
-      const changedMs = statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0;
-      if (changedMs > performance.timeOrigin) this.#noteChange(dirname(file), basename(file));
-    }
   }
 
   #say(text: string): void {
@@ -126,6 +125,7 @@ export class SourceWatcher {
     service: string,
     changed: ReadonlySet<string>,
     check: ModuleChecker = importedFiles,
+    sinceMs = Date.now(),
   ): Promise<ServiceSourceFiles> {
     const { program } = this.#specOf(service);
     const { files, error } =
@@ -137,28 +137,12 @@ export class SourceWatcher {
     const earlier = error === undefined ? [] : (this.#sources.get(service)?.files ?? []);
     const sources = { files: [...new Set([...files, ...earlier])], error };
     this.#sources.set(service, sources);
-    this.#watch(sources.files);
+    this.#files.add(sources.files, sinceMs);
     return sources;
   }
 
-  #watch(files: readonly string[]): void {
-    for (const folder of new Set(files.map((file) => dirname(file)))) {
-      // An existing watch is replaced, because a build may have removed the folder and created it again.
-      const earlier = this.#watches.get(folder);
-      try {
-        const watcher = watch(folder, { persistent: false }, (_, name) => this.#noteChange(folder, name));
-        watcher.on('error', () => {});
-        this.#watches.set(folder, watcher);
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-      }
-      earlier?.close();
-    }
-  }
-
-  #noteChange(folder: string, name: string | null): void {
-    if (name === null) return;
-    this.#changed.add(join(folder, name));
+  #noteChange(file: string): void {
+    this.#changed.add(file);
     clearTimeout(this.#debounce);
     this.#debounce = setTimeout(() => this.#enqueue(() => this.#apply()), limits.watchDebounceMs);
   }
@@ -196,9 +180,10 @@ export class SourceWatcher {
   /** Resolves to what is wrong with the config, if anything. */
   async #reloadConfig(): Promise<string | undefined> {
     const { configFile, systems = [] } = this.#options;
+    const sinceMs = Date.now();
     const { files, error } = await importedFiles([configFile]);
     this.#config = { files: [...new Set([...files, ...this.#config.files])], error };
-    this.#watch(this.#config.files);
+    this.#files.add(this.#config.files, sinceMs);
 
     const contents = await reloadConfig(configFile, systems);
     if (typeof contents === 'string') return contents;
