@@ -52,7 +52,10 @@ export class RaftElection {
     outbox.sendWhenDurable(candidate, { kind: 'vote', term: state.term, isPreVote: false, isGranted });
   }
 
-  /** Becomes a candidate. The successor that a leader has chosen needs no pre-vote (thesis, 3.10). */
+  /**
+   * Becomes a candidate, and holds the pre-vote. The paper's election follows in `#beginTerm`. The successor
+   * that a leader has chosen needs no pre-vote (thesis, 3.10).
+   */
   begin(cause: ElectionCause): void {
     const { state, timer, outbox, hooks } = this.#context;
     timer.reset(outbox.nowMs);
@@ -70,6 +73,7 @@ export class RaftElection {
     this.#requestVotes({ term: state.term + 1, isPreVote: true, isHandover: false });
   }
 
+  /** The server has already dropped the responses of earlier terms. */
   onVote(voter: Member, { isPreVote, isGranted }: RequestVoteResponse): void {
     const isAwaited = this.#server.role === 'candidate' && isPreVote === this.#request?.isPreVote;
     if (!isAwaited || !isGranted) return;

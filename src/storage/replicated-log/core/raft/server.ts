@@ -147,6 +147,10 @@ export class RaftServer implements RoleTransitions {
     this.#isLeaderSuspected = true;
   }
 
+  /**
+   * Figure 2 resets the election timer only for a leader's message or a granted vote, so that a candidate who
+   * cannot win delays nobody. Here any later term resets it, because such a candidate fails its pre-vote.
+   */
   becomeFollower(term: number, why: string): void {
     const { state, timer, outbox } = this.#context;
     if (term > state.term) {
@@ -180,7 +184,10 @@ export class RaftServer implements RoleTransitions {
     this.#asLeader.flush();
   }
 
-  /** AppendEntries, step 1: the leader of an earlier term is told the current one, and steps down (5.1). */
+  /**
+   * AppendEntries, step 1: the leader of an earlier term is told the current one, and steps down (5.1). Only
+   * the term of the response matters, so it is `heard`. `rejected` would also describe the log.
+   */
   #rejectStale(from: Member, message: RpcMessage): void {
     const { state, outbox } = this.#context;
     const isFromLeader = message.kind === 'append' || message.kind === 'heartbeat';
