@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { TestProcess } from '../../foundation/host/testing/index.ts';
@@ -69,6 +69,26 @@ describe('a running project', () => {
     expect([code, out]).toEqual([0, expect.stringContaining('gateway runs again')]);
     expect(err).toMatch(/The gateway keeps its routes, because .*\n.*holdfast\.config\.ts:1/);
     expect(await statusOf('/first')).toBe(204);
+  });
+
+  it("restarts the gateway with its routes, and warns, if a new route's module is missing", async () => {
+    const routes = "routes: [{ path: '/buy', methods: ['POST'], transaction: './buy.ts' }], collector:";
+    folder.write('holdfast.config.ts', withGateway.replace('collector:', routes));
+    onTestFinished(() => void folder.write('holdfast.config.ts', withGateway));
+
+    const { code, err } = await folder.run('restart', 'gateway');
+
+    expect(err).toMatch(/The gateway keeps its routes, because .*\n.*buy\.ts does not exist\./);
+    expect([code, await statusOf('/first')]).toEqual([0, 204]);
+  });
+
+  it("says that a service's main file is missing", async () => {
+    const [main, renamed] = [join(folder.path, 'notes.ts'), join(folder.path, 'renamed.ts')];
+    renameSync(main, renamed);
+    onTestFinished(() => renameSync(renamed, main));
+
+    const { code, err } = await folder.run('restart', 'notes');
+    expect([code, err]).toEqual([1, expect.stringMatching(/start again\. \S*notes\.ts does not exist\./)]);
   });
 
   it('says that a new service needs a new up', async () => {

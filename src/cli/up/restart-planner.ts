@@ -1,7 +1,7 @@
 import type { ControlActionResult } from '../../operations/control/index.ts';
 import type { GatewayConfig, LaunchSettings, ProcessSpec } from '../../operations/topology/index.ts';
 import { type ResolvedPath, resolveStartPaths, whyReleaseHasMoved } from './driver/moved-release.ts';
-import { checkRestartable } from './driver/restart-check.ts';
+import { checkRestartable, linkProblemOf } from './driver/restart-check.ts';
 import { type GatewayRoutes, transactionModulesOf } from './gateway-routes.ts';
 import type { UpCommandOptions } from './options.ts';
 
@@ -38,9 +38,12 @@ export class RestartPlanner {
   /** Throws `failed_precondition` if one of the processes could not start again. */
   async plan(specs: readonly ProcessSpec[], who: 'operator' | 'drill'): Promise<RestartPlan> {
     const routes = this.#routes;
-    const formerGateway = specs.map((spec) => routes?.get(spec)).find((each) => each !== undefined);
-    const takesRoutes = who === 'operator' && formerGateway !== undefined;
-    const { gateway, warnings }: CurrentRoutes = takesRoutes ? await this.#loadRoutes() : { warnings: [] };
+    const gatewaySpec = specs.find((spec) => routes?.get(spec) !== undefined);
+    const formerGateway = gatewaySpec && routes?.get(gatewaySpec);
+    const takesRoutes = who === 'operator' && gatewaySpec !== undefined;
+    const { gateway, warnings }: CurrentRoutes = takesRoutes
+      ? await this.#loadRoutes(gatewaySpec)
+      : { warnings: [] };
 
     await checkRestartable(specs, this.#settings, transactionModulesOf(gateway ?? formerGateway));
 
@@ -54,14 +57,20 @@ export class RestartPlanner {
     };
   }
 
-  /** A config that does not load refuses nothing, so that a hung gateway can always be restarted. */
-  async #loadRoutes(): Promise<CurrentRoutes> {
+  /** Routes that do not load refuse nothing, so that a hung gateway can always be restarted. */
+  async #loadRoutes(spec: ProcessSpec): Promise<CurrentRoutes> {
     const { configFile, systems = [], topology } = this.#options;
     const { reloadConfig } = await import('./watch/sources.ts');
 
     const contents = await reloadConfig(configFile, systems);
     if (typeof contents === 'string') {
       return { warnings: [`The gateway keeps its routes, because the config does not load:\n${contents}`] };
+    }
+
+    const modules = transactionModulesOf(contents.gateway);
+    const problem = modules.length > 0 ? await linkProblemOf(spec, modules, this.#settings) : undefined;
+    if (problem !== undefined) {
+      return { warnings: [`The gateway keeps its routes, because a module does not load:\n${problem}`] };
     }
 
     const hasSameProcesses = contents.processesText === JSON.stringify(topology.processes);

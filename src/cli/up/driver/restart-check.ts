@@ -42,7 +42,7 @@ function missingFileProblemOf(spec: ProcessSpec): string | undefined {
 }
 
 /** Only the linker's own report counts, so a check that is slow or cannot run refuses nothing. */
-async function linkProblemOf(
+export async function linkProblemOf(
   spec: ProcessSpec,
   modules: readonly string[],
   settings: LaunchSettings,

@@ -13,6 +13,7 @@ export async function describeLinkError(
   error: unknown,
   suspects: readonly string[],
 ): Promise<string> {
+  if (typeof error === 'string') return error;
   const folder = process.cwd();
 
   // Node gives no place for a syntax error in JavaScript, so the files are parsed again to find it.

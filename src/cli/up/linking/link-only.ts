@@ -1,9 +1,19 @@
+import { fileURLToPath } from 'node:url';
+
 const moduleWith = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
 
-/** Loads and links an ES module without running any of it. Resolves to the error, if Node has one. */
+/**
+ * Loads and links an ES module without running any of it. Resolves to the error, if Node has one, or to a
+ * sentence if the module itself is missing.
+ */
 export async function linkWithoutRunning(url: string): Promise<unknown> {
   // Node links all modules before it runs the first, and the first one here throws.
   const imports = [moduleWith('throw "linked"'), url].map((each) => `import ${JSON.stringify(each)};`);
-  const thrown: unknown = await import(moduleWith(imports.join(''))).catch((error: unknown) => error);
-  return thrown === 'linked' ? undefined : thrown;
+  const importer = moduleWith(imports.join(''));
+  const thrown: unknown = await import(importer).catch((error: unknown) => error);
+  if (thrown === 'linked') return undefined;
+
+  // Node would blame the importer above, which the user has never written.
+  const isMissing = thrown instanceof Error && thrown.message.endsWith(`imported from ${importer}`);
+  return isMissing ? `${fileURLToPath(url)} does not exist.` : thrown;
 }

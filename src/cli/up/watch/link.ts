@@ -78,4 +78,9 @@ for (const entry of entries) {
 const lists = wantsEach ? named.map((file) => filesOf([file])) : filesOf(named);
 await new Promise((resolve) => process.send?.(lists, resolve));
 process.disconnect?.();
-if (failure !== undefined) throw failure;
+if (typeof failure === 'string') {
+  process.stderr.write(failure);
+  process.exitCode = 1;
+} else if (failure !== undefined) {
+  throw failure;
+}
