@@ -1,5 +1,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import { TestFolder, untilExited, watchTimeoutMs } from '../testing/harness.ts';
 
@@ -101,7 +102,11 @@ describe('up --watch', () => {
     const seen = new Set();
     let isDone = false;
     const client = (async () => {
-      while (!isDone) seen.add(await get('/words/'));
+      while (!isDone) {
+        seen.add(await get('/words/'));
+        // Without a pause, a fast machine exceeds the gateway's default rate limit.
+        await setTimeout(10);
+      }
     })();
 
     const pids = await folder.pids();

@@ -118,7 +118,7 @@ it('--watch follows an import into a folder that is created later, or replaced',
   const { folder, get } = project();
   const up = await folder.up(['--watch']);
   await up.sees(/Watching for changes/, watchTimeoutMs);
-  const served = () => expect.poll(() => get('/count'), { timeout: watchTimeoutMs });
+  const served = () => expect.poll(() => get('/count'));
 
   folder.write('front.ts', `import { n } from './lib/parts/n.ts';${front().replace('back.count()', 'n')}`);
   await up.sees(/front is not restarted/, watchTimeoutMs);
