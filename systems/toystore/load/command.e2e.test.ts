@@ -27,7 +27,7 @@ it('reports a table, plots and JSON results, and verifies all orders', async () 
   expect(out).toMatch(/\n 0\.5 {2}on +lookups +200 /);
   expect(out).not.toContain('Cache off');
   for (const line of out.slice(0, out.indexOf('\n\n')).split('\n')) expect(line.length).toBeLessThan(80);
-  expect(out).toContain(`${store.orders.length} orders read back as made.`);
+  expect(out).toContain(`${store.orders.length} orders were read back and matched the purchase.`);
   expect(out).toContain('The 3 replicas hold the same orders, once each, in order.');
   expect(out).toMatch(/\nPassed: all guarantees held\.$/);
   const { ok, parts } = JSON.parse(files['results.json']) as { ok: boolean; parts: unknown[] };

@@ -103,7 +103,9 @@ export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly
     if (slowestMs > 0) lines.push(`The slowest order took ${latencyText(slowestMs)} ms.`);
   }
   if (hasLoadTestPassed(results)) {
-    if (ordersRead > 0) lines.push(`${counted(ordersRead, 'order reads', 'orders read')} back as made.`);
+    if (ordersRead > 0) {
+      lines.push(`${counted(ordersRead, 'order was', 'orders were')} read back and matched the purchase.`);
+    }
     const once = results.otherClients === undefined ? ', once each' : '';
     const where = results.stores > 1 ? ' of each store' : '';
     if (replicas > 0) lines.push(`The ${replicas} replicas${where} hold the same orders${once}, in order.`);
