@@ -11,4 +11,7 @@ process.env.NODE_OPTIONS = `--max-semi-space-size=2 ${process.env.NODE_OPTIONS ?
 // Exports of metrics every ten seconds would be a tenth of the idle CPU. The console does not use them.
 process.env.OTEL_METRIC_EXPORT_INTERVAL ??= '30000';
 
+// Echo's specification asks for a log line for each request.
+process.argv.splice(process.argv.indexOf('up') + 1, 0, '--quiet', '--show-logs', 'echo-a,echo-b');
+
 await import(new URL('../../src/cli/bin.mjs', import.meta.url).href);

@@ -91,8 +91,30 @@ const crash = async (env, ...flags) =>
   (await checkout.node([...flags, ...preload, 'crash.mjs'], env).result()).err;
 
 describe('npm start', () => {
-  beforeAll(() => start());
+  let up: TestProcess;
+  beforeAll(async () => {
+    up = await start();
+    await up.sees(/Ctrl-C stops/);
+  });
   afterAll(() => checkout.stopProcesses());
+
+  it('prints its progress and one address, and leaves routine lines to the logs', async () => {
+    expect(up.output).toContain('echo is ready: 2 processes.');
+    expect(up.output.match(/http:\/\/\S+/g)).toEqual([expect.stringContaining('/start?token=')]);
+    expect(up.output).not.toMatch(/INFO|pid/);
+    expect(await checkout.holdfast('logs', 'mine')).toContain('listening');
+  });
+
+  it("prints echo's log of each request, and a crash", async () => {
+    await get('echo-a', '/echo?msg=logged');
+    await up.sees(/endpoint=\/echo status=ok msg="logged"/);
+
+    const rows = JSON.parse(await checkout.holdfast('ps', '--json'));
+    process.kill(rows.find(({ service }) => service === 'mine').pid, 'SIGKILL');
+    await up.sees(/mine-1 was killed by SIGKILL/);
+    await up.sees(/mine-1 is ready again/);
+    expect(up.output).not.toContain('listening');
+  });
 
   it("runs a user's service on the shared build, with one copy of each module", async () => {
     expect(await textOf('mine', '/stack')).toMatch(builtFrame);

@@ -67,6 +67,8 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['--watch', 'restart the processes that a changed file affects, one instance at a time'],
       ['--inspect <service>', 'open a service to a debugger; a breakpoint trips no timeout'],
       ['--verbose', 'also show the routine log lines of the start and the stop'],
+      ['--quiet', 'show only progress, warnings and errors, unless --verbose is given too'],
+      ['--show-logs <services>', 'with --quiet, show every log line of these, with commas between'],
       [
         '--engines',
         'also run PostgreSQL with two replicas and a Redis Cluster, for services that use them',

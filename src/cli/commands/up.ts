@@ -23,6 +23,8 @@ export const runUpCommand: CliCommandHandler = async (invocation) => {
 
   const environment = { ...invocation.environment, ...(lab && labVariables) };
   const demo = options.demo !== false && !topology.production;
-  const flags = { systems, demo, broken, watch, engines, inspect, verbose, lab };
+  const quiet = options.quiet && !verbose;
+  const shownServices = options.showLogs?.split(',');
+  const flags = { systems, demo, broken, watch, engines, inspect, verbose, quiet, shownServices, lab };
   return runTopology({ ...project, ...flags, config, out, environment });
 };

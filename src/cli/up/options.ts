@@ -21,6 +21,10 @@ export interface UpCommandOptions
   readonly inspect?: string | undefined;
   /** `--verbose`: routine log lines are shown during the start and the stop too. */
   readonly verbose?: boolean | undefined;
+  /** `--quiet`: the start is summarized, and routine log lines are never shown. */
+  readonly quiet?: boolean | undefined;
+  /** `--show-logs`: the services whose routine log lines are shown despite `quiet`. */
+  readonly shownServices?: readonly string[] | undefined;
   /** `--lab`: clients of the original specifications need no key or token. */
   readonly lab?: boolean | undefined;
   /** `--engines`: PostgreSQL and Redis are started for the services that refer to them. */

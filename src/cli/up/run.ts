@@ -18,6 +18,7 @@ import { listSystemDrills } from '../drill/plan.ts';
 import { exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { describeSlowStartup, describeStoppedProcesses, supervisorReportText } from './core/describe.ts';
+import { isHiddenWhenQuiet } from './core/quiet-output.ts';
 import { RepeatedFailures } from './core/repeated-failures.ts';
 import { isRoutineStartupLine } from './core/start-noise.ts';
 import { isRoutineStopLine } from './core/stop-noise.ts';
@@ -107,13 +108,14 @@ export class TopologyRun {
       guard: this.#guard,
       launch: (spec) =>
         development.launch(spec, { ...this.#settings, host: listenHostOf(spec, topology.network) }, say),
-      onOutput: ({ instance }, lines) => this.#log.lines(instance, lines, this.#toShow(instance, lines)),
+      onOutput: (spec, lines) => this.#log.lines(spec.instance, lines, this.#toShow(spec, lines)),
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
     });
     this.#startupOutput = new StartupOutput(options, {
       fleet: this.#fleet,
       development,
+      say,
       consoleAddress: () => this.#consoleAddress(),
       loadDemos: async () => {
         const logins = options.demo ? await this.#runDemos() : [];
@@ -137,8 +139,7 @@ export class TopologyRun {
     const unwatchParents = watchParentProcesses(environment, () =>
       this.#stop('What started this is gone: stopping.'),
     );
-    const { members } = this.#fleet;
-    this.#log.own(`Starting ${members.map(({ spec }) => spec.instance).join(', ')}.`);
+    this.#startupOutput.showBeginning();
     this.#guard.start();
     const started = this.#fleet.start();
     const closeControl = await this.#control();
@@ -175,7 +176,11 @@ export class TopologyRun {
       this.#remember('died', `${spec.instance} crashed and was restarted`);
     const text = supervisorReportText(spec.instance, report, reason);
     const shown = this.#failures.reportLines(spec.instance, report, text);
-    if (report.kind === 'ready' && !this.#startupOutput.isTableShown && report.restarts === 0) return;
+    if (report.kind === 'ready' && !this.#startupOutput.isTableShown && report.restarts === 0) {
+      this.#startupOutput.showProgress(spec);
+      return;
+    }
+
     const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
     const isRoutineStop = this.#draining && report.kind === 'stopped' && report.exit.code === 0;
     this.#log.own(text, spec, level, isRoutineStop && !this.#options.verbose ? [] : shown);
@@ -201,15 +206,23 @@ export class TopologyRun {
   }
 
   /** Leaves out the routine lines of the start and of the stop. Log files get all lines. */
-  #toShow(instance: string, lines: readonly string[]): readonly string[] {
-    const { verbose, out } = this.#options;
-    if (verbose) return lines;
+  #toShow(spec: ProcessSpec, allLines: readonly string[]): readonly string[] {
+    const { verbose, quiet, out } = this.#options;
+    if (verbose) return allLines;
+
+    const lines = quiet ? this.#toShowWhenQuiet(spec, allLines) : allLines;
     if (this.#draining) return lines.filter((line) => !isRoutineStopLine(line));
 
     const options = { collector: this.#settings.collector, keepsPort: !out.terminal };
     const isRoutine = (line: string): boolean => isRoutineStartupLine(line, options);
     const wanted = this.#startupOutput.isTableShown ? lines : lines.filter((line) => !isRoutine(line));
-    return this.#failures.outputLines(instance, wanted);
+    return this.#failures.outputLines(spec.instance, wanted);
+  }
+
+  #toShowWhenQuiet({ service }: ProcessSpec, lines: readonly string[]): readonly string[] {
+    const isStarting = !this.#startupOutput.isComplete;
+    const isServiceShown = this.#options.shownServices?.includes(service) === true;
+    return lines.filter((line) => !isHiddenWhenQuiet(line, { isStarting, isServiceShown }));
   }
 
   /** Opens the control server after the first process is spawned. No client needs it earlier. */
@@ -319,15 +332,19 @@ export class TopologyRun {
       },
     };
 
+    const hasConsole = this.#consoleAddress() !== null;
+    // The console's front page leads into the demos, so a quiet start needs no other address.
+    const isDemoSilent = this.#options.quiet && hasConsole;
     const logins = await loadDemoDataOfSystems(topology.systems, {
       ...context,
       // A run with `--engines` records separately that demo data was loaded, because its databases start
       // empty regardless of earlier runs.
       dataFolder: engines ? databaseEnginesFolder(dataFolder) : dataFolder,
-      print: (line) => this.#log.own(line),
+      print: (line) => this.#log.own(line, undefined, 'info', isDemoSilent ? [] : [line]),
+      reportFailure: (line) => this.#log.own(line),
       isStopping: () => this.#draining,
     });
-    if (this.#consoleAddress() !== null) return logins;
+    if (hasConsole) return logins;
     return [...logins, ...(await demoTerminalLines(topology.systems, context))];
   }
 

@@ -43,6 +43,7 @@ export {
   type ControlActionResult,
   controlServerPaths,
   type DrillRequest,
+  experimentDrillName,
   type FaultPlan,
   isListedProcessRunning,
   type ProcessAction,

@@ -135,6 +135,9 @@ export interface DrillRequest {
   readonly system: string;
 }
 
+/** The drill that the console holds while one of the front page's experiments has broken something. */
+export const experimentDrillName = 'experiment';
+
 /** Faults by instance. A plan replaces all active faults. */
 export type FaultPlan = Readonly<Record<string, readonly Fault[]>>;
 

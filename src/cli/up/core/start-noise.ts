@@ -1,5 +1,8 @@
 const routine = /^(?:[\d-]+ [\d:.]+ )?(?:INFO|DEBUG) |^\{.*?"(?:log\.)?level":"(?:info|debug)"/i;
 
+/** Whether a line has the level INFO or DEBUG. */
+export const isRoutineLevel = (line: string): boolean => routine.test(line);
+
 export interface StartupLogFilterOptions {
   /** The address of the collector, which starts last: a failed export to it is expected. */
   readonly collector: string | undefined;
@@ -15,7 +18,7 @@ export function isRoutineStartupLine(
   line: string,
   { collector, keepsPort }: StartupLogFilterOptions,
 ): boolean {
-  if (routine.test(line)) return !(keepsPort && /\blistening\b/.test(line));
+  if (isRoutineLevel(line)) return !(keepsPort && /\blistening\b/.test(line));
   // The gateway may start before the registry. A registry that really fails is reported separately.
   if (/The registry says nothing of .*ECONNREFUSED/.test(line)) return true;
   return collector !== undefined && /Exporting \w+ to /.test(line) && line.includes(` to ${collector}/`);

@@ -8,6 +8,7 @@ export interface DemoDataLoadContext extends DemoContext {
   readonly dataFolder: string;
   /** Whether `up` is shutting down, in which case failures are not reported. */
   isStopping(): boolean;
+  reportFailure(line: string): void;
 }
 
 /**
@@ -19,7 +20,7 @@ export async function loadDemoDataOfSystems(
   systems: Topology['systems'],
   surroundings: DemoDataLoadContext,
 ): Promise<string[]> {
-  const { dataFolder, addressOf, clusterKey, print, isStopping } = surroundings;
+  const { dataFolder, addressOf, clusterKey, print, isStopping, reportFailure } = surroundings;
   for (const { name, demo } of systems) {
     const mark = markOf(dataFolder, name);
     if (demo === undefined || existsSync(mark)) continue;
@@ -30,7 +31,9 @@ export async function loadDemoDataOfSystems(
     } catch (error) {
       if (isStopping()) break;
       const why = describeError(error);
-      print(`The demo data of ${name} is incomplete, and the next start resumes loading it: ${why}`);
+      reportFailure(
+        `The demo data of ${name} is incomplete, and the next start resumes loading it: ${why}`,
+      );
     }
   }
 

@@ -79,6 +79,13 @@ it('ends a drill whose process hangs', async () => {
   await client.hold(request);
 });
 
+it("expects no verdict of an experiment's faults", async () => {
+  const { client, said } = control;
+  await client.hold({ drill: 'experiment', system: 'shop' });
+  await client.stop();
+  expect(said.at(-1)).toBe('The fault injection of an experiment with shop is over.');
+});
+
 it('rejects a second drill, and any drill when faults are not allowed', async () => {
   await control.client.hold(request);
   await expect(control.client.hold(request)).rejects.toThrow(/^One drill at a time: kill of shop runs\. /);

@@ -1,12 +1,13 @@
 import type { ServerResponse } from 'node:http';
 import { setTimeout as pass } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type {
-  ClearFaultsResponse,
-  DrillEvent,
-  DrillRequest,
-  FaultPlan,
-  StopDrillResponse,
+import {
+  type ClearFaultsResponse,
+  type DrillEvent,
+  type DrillRequest,
+  experimentDrillName,
+  type FaultPlan,
+  type StopDrillResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { ProcessFleet } from './fleet.ts';
@@ -76,7 +77,7 @@ export class DrillCoordinator {
     const held: Held = { request, response, over, silence, hasVerdict: false, isOver: false };
     this.#held = held;
     this.#events = [];
-    this.#options.say(`The drill ${nameOf(request)} begins.`);
+    this.#options.say(`${subjectOf(request)} begins.`);
     response.once('close', () => void this.#ended(held));
     openLines(response);
     response.write('\n');
@@ -142,9 +143,10 @@ export class DrillCoordinator {
     held.isOver = true;
     const healed = await this.#heal();
     if (!held.hasVerdict) this.#publish({ type: 'abandoned', atMs: Date.now(), healed });
-    const how = held.hasVerdict ? 'is over' : 'was stopped before there was a verdict';
+    const isComplete = held.hasVerdict || isExperiment(held.request);
+    const how = isComplete ? 'is over' : 'was stopped before there was a verdict';
     const left = healed ? '' : ' Not all are ready again. See: npx holdfast ps';
-    this.#options.say(`The drill ${nameOf(held.request)} ${how}.${left}`);
+    this.#options.say(`${subjectOf(held.request)} ${how}.${left}`);
     this.#held = undefined;
     held.over.resolve(healed);
   }
@@ -179,6 +181,14 @@ export class DrillCoordinator {
 }
 
 const nameOf = ({ drill, system }: DrillRequest): string => `${drill} of ${system}`;
+
+/** The drill of an experiment never has a verdict. */
+const isExperiment = ({ drill }: DrillRequest): boolean => drill === experimentDrillName;
+
+const subjectOf = (request: DrillRequest): string =>
+  isExperiment(request)
+    ? `The fault injection of an experiment with ${request.system}`
+    : `The drill ${nameOf(request)}`;
 
 /** Streams one JSON object per line until either side closes. */
 function openLines(response: ServerResponse): void {

@@ -5,6 +5,7 @@ import {
   type ControlActionResponse,
   controlServerPaths,
   type DrillEvent,
+  experimentDrillName,
   type FaultPlan,
   type ProcessAction,
   requestJson,
@@ -121,7 +122,7 @@ export class HeldDrill {
   }
 
   async #begin(system: string): Promise<void> {
-    const drill = { drill: 'experiment', system };
+    const drill = { drill: experimentDrillName, system };
     const connection = await sendControlRequest({
       ...this.#control,
       path: controlServerPaths.drill,
