@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import type {
   CheckedExperimentStep,
@@ -11,7 +10,7 @@ import type {
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
-import type { TransactionDetails } from 'holdfast/transactions';
+import type { NotedVotes, TransactionDetails } from 'holdfast/transactions';
 import { BookedVisit } from './booked-visit.ts';
 import { routineCalls } from './routine-calls.ts';
 import { signInStatusOf, type ThrowawayUser, ThrowawayUsers } from './throwaway-users.ts';
@@ -19,9 +18,6 @@ import { drawTwoPhaseCommit, locksAt, participants, recallTwoPhaseCommit } from 
 
 const chatFile = new URL('../chat/deletion.ts', import.meta.url);
 const waitMaxMs = 20_000;
-/** The coordinator waits 2 s for a vote, so the moment between two votes has to be found quickly. */
-const votePollMs = 10;
-const votePollsMax = 100;
 
 /** A deletion whose coordinator was killed. */
 interface InterruptedDeletion {
@@ -217,9 +213,12 @@ export class TwoPhaseCommitLesson implements Experiment {
     const user = await this.#users.create('Sam', 'customer');
 
     await act('pause', 'booking');
+    const earlierVotes = this.#latestVotes();
     // Its response may never come, because its coordinator is killed.
     this.#requestDeletion(user).catch(() => {});
-    const transactionId = await this.#pauseChatAfterItsVote().finally(() => act('resume', 'booking'));
+    const transactionId = await this.#pauseChatAfterItsVote(earlierVotes).finally(() =>
+      act('resume', 'booking'),
+    );
     await act('kill', 'chat');
 
     const hasLearned = async (): Promise<boolean> =>
@@ -235,17 +234,26 @@ export class TwoPhaseCommitLesson implements Experiment {
     };
   }
 
-  /** Resolves to the transaction's id. */
-  async #pauseChatAfterItsVote(): Promise<string> {
-    for (let poll = 0; poll < votePollsMax; poll++) {
-      const [transactionId] = (await locksAt('chat', this.#context)) ?? [];
-      await setTimeout(votePollMs);
-      if (transactionId === undefined) continue;
+  #latestVotes(): NotedVotes | undefined {
+    return this.#context.present.stateOf('gateway', 'votes');
+  }
 
-      await this.#context.act('pause', 'chat');
-      return transactionId;
-    }
-    throw new Error('chat did not vote.');
+  /**
+   * chat takes its lock before its vote leaves, so only the coordinator knows that the vote is safe. Resolves
+   * to the transaction's id.
+   */
+  async #pauseChatAfterItsVote(earlier: NotedVotes | undefined): Promise<string> {
+    const { act, waitFor } = this.#context;
+    const findVote = async (): Promise<string | undefined> => {
+      const votes = this.#latestVotes();
+      return votes?.tag === earlier?.tag ? undefined : votes?.byParticipant.chat;
+    };
+    await waitFor("the coordinator to receive chat's vote", findVote, waitMaxMs);
+
+    const [transactionId] = (await locksAt('chat', this.#context)) ?? [];
+    if (transactionId === undefined) throw new Error('chat holds no lock after its vote.');
+    await act('pause', 'chat');
+    return transactionId;
   }
 
   async #finishAfterRestart(): Promise<StepObservation> {

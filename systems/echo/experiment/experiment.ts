@@ -8,11 +8,13 @@ import type {
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
+import type { DelayedCallCounts } from '../service-a/delayed-calls.ts';
 import type { CallProtocol } from '../service-b/via.ts';
-import { drawEcho, ownDelayOf, recallEcho } from './picture.ts';
+import { delayedCallsOf, drawEcho, ownDelayOf, recallEcho } from './picture.ts';
 
 const delayS = 3;
 const setDelayTimeoutMs = 10_000;
+const lateCallsWaitMaxMs = 10_000;
 const protocolNames: Readonly<Record<CallProtocol, string>> = { http: 'HTTP', grpc: 'gRPC' };
 const noResponse = 'none';
 const callFile = new URL('../service-b/call-a.ts', import.meta.url);
@@ -41,10 +43,10 @@ export class EchoExperiment implements Experiment {
       label: 'Slow A down, and call again',
       expectation:
         `A gets each call, and waits ${delayS} s before it responds. Meanwhile B may try another instance ` +
-        'too. It gives up after one second, and responds 503.',
+        'too. It gives up after one second, and responds 503. A finishes the calls all the same.',
       keyRow: 'waiting for',
       findBlocker: () => this.#requireRunningA(),
-      run: () => this.#slowDown().then(() => this.#callBothWays('Request timed out')),
+      run: () => this.#callSlowA(),
     },
     {
       label: 'End the delay, kill A, and call again',
@@ -168,6 +170,27 @@ export class EchoExperiment implements Experiment {
       text: `${calls.map(({ text }) => text).join(' ')} B's health check: ${health.status}.`,
       isAsExpected: calls.every(({ error }) => error === expectedError) && health.status === 200,
     };
+  }
+
+  /** Lasts until A has finished the calls too, so that the replay has their end. */
+  async #callSlowA(): Promise<StepObservation> {
+    await this.#slowDown();
+    const lateBefore = this.#countDelayedCalls('late');
+    const calls = await this.#callBothWays('Request timed out');
+    if (!calls.isAsExpected) return calls;
+
+    const haveEnded = async (): Promise<boolean> => this.#countDelayedCalls('waiting') === 0;
+    await this.#context.waitFor('A to finish its calls', haveEnded, lateCallsWaitMaxMs);
+    const lateCount = this.#countDelayedCalls('late') - lateBefore;
+    if (lateCount <= 0) return { text: `${calls.text} A finished no call late.`, isAsExpected: false };
+
+    const lesson = `A still finished the calls, ${lateCount} in all: a call that timed out may still run.`;
+    return { text: `${calls.text} ${lesson}`, isAsExpected: true };
+  }
+
+  #countDelayedCalls(kind: keyof DelayedCallCounts): number {
+    const { instancesOf, present } = this.#context;
+    return instancesOf('echo-a').reduce((sum, { name }) => sum + delayedCallsOf(name, present)[kind], 0);
   }
 
   async #slowDown(): Promise<string> {

@@ -5,6 +5,7 @@ import type {
   PictureBox,
   RunningInstance,
 } from 'holdfast/topology';
+import type { DelayedCallCounts } from '../service-a/delayed-calls.ts';
 
 const shownLogLines = 4;
 
@@ -22,7 +23,7 @@ export async function drawEcho(
 ): Promise<ExperimentPicture> {
   const { instancesOf, readLog } = context;
   const providers = instancesOf('echo-a').map(async (instance) =>
-    boxOfProvider(instance.name, await ownDelayOf(instance, context)),
+    boxOfProvider(instance.name, await ownDelayOf(instance, context), context.present),
   );
   return {
     ...pictureOf(context, lastResponses, await Promise.all(providers)),
@@ -33,15 +34,26 @@ export async function drawEcho(
   };
 }
 
-export function recallEcho(context: ExperimentContext, { stateOf }: ExperimentMoment): ExperimentPicture {
+export function recallEcho(context: ExperimentContext, moment: ExperimentMoment): ExperimentPicture {
+  const { stateOf } = moment;
   const providers = context
     .instancesOf('echo-a')
-    .map(({ name }) => boxOfProvider(name, stateOf(name, 'delay')));
+    .map(({ name }) => boxOfProvider(name, stateOf(name, 'delay'), moment));
   return pictureOf(context, stateOf('You', 'client'), providers);
 }
 
-function boxOfProvider(name: string, delayS: number | undefined): PictureBox {
-  return { name, facts: delayS ? { 'its own delay': `${delayS} s` } : {} };
+/** A killed instance has lost its calls. */
+export function delayedCallsOf(name: string, { isUp, stateOf }: ExperimentMoment): DelayedCallCounts {
+  const noted = isUp(name) ? stateOf<DelayedCallCounts>(name, 'delayed calls') : undefined;
+  return noted ?? { waiting: 0, late: 0 };
+}
+
+function boxOfProvider(name: string, delayS: number | undefined, moment: ExperimentMoment): PictureBox {
+  if (!delayS) return { name, facts: {} };
+  return {
+    name,
+    facts: { 'its own delay': `${delayS} s`, 'calls running': delayedCallsOf(name, moment).waiting },
+  };
 }
 
 function pictureOf(

@@ -1,9 +1,9 @@
 import { grpcService } from 'holdfast/grpc';
-import { after } from 'holdfast/host';
 import { defineService } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { ServiceA } from '../gen/service_a_pb.js';
 import { clampEchoDelaySeconds } from './delay.ts';
+import { DelayedCalls, describeDelayedCalls } from './delayed-calls.ts';
 
 interface EchoQuery {
   readonly Querystring: { readonly msg?: string | readonly string[] };
@@ -15,17 +15,19 @@ const describeDelay = (_before: number, seconds: number): string =>
 /** Echoes a message over HTTP and gRPC, after a delay that can be changed at run time. */
 export function echoServiceA(options: { readonly delaySeconds: number }) {
   let delaySeconds = clampEchoDelaySeconds(options.delaySeconds);
+  const delayed = new DelayedCalls();
 
   return defineService({
     name: 'echo-a',
     label: 'A',
     http(app, { log, host, requireKey }) {
       host.messages?.track('delay', () => delaySeconds, describeDelay);
-      app.get<EchoQuery>('/echo', async (request) => {
+      host.messages?.track('delayed calls', () => delayed.counts, describeDelayedCalls);
+      app.get<EchoQuery>('/echo', async (request, reply) => {
         const startedAtMs = host.clock.nowMs();
         const { msg: given = '' } = request.query;
         const msg = typeof given === 'string' ? given : (given[0] ?? '');
-        if (delaySeconds > 0) await after(host.clock, delaySeconds * 1_000);
+        if (delaySeconds > 0) await delayed.wait(host, delaySeconds, () => reply.raw.destroyed);
         if (log.enables('info')) {
           const latency_ms = Math.round(host.clock.nowMs() - startedAtMs);
           log.info({ endpoint: '/echo', status: 'ok', msg, latency_ms });
@@ -47,9 +49,9 @@ export function echoServiceA(options: { readonly delaySeconds: number }) {
     grpc({ log, host }) {
       return [
         grpcService(ServiceA, {
-          async echo({ msg }) {
+          async echo({ msg }, call) {
             const startedAtMs = host.clock.nowMs();
-            if (delaySeconds > 0) await after(host.clock, delaySeconds * 1_000);
+            if (delaySeconds > 0) await delayed.wait(host, delaySeconds, () => call.signal.aborted);
             if (log.enables('info')) {
               const latency_ms = Math.round(host.clock.nowMs() - startedAtMs);
               log.info({ procedure: 'Echo', status: 'ok', latency_ms });

@@ -14,7 +14,7 @@ import type {
 import { type ClientResult, ExperimentClient } from './client.ts';
 import { clientStatesOf, drawKvs, recallKvs } from './picture.ts';
 import { ReplicaNetwork, type ReplicaState } from './replicas.ts';
-import { formatVector, positionsAhead } from './vectors.ts';
+import { formatVector, includesWrite, positionsAhead } from './vectors.ts';
 
 const colours = ['red', 'green', 'blue', 'amber', 'violet', 'teal', 'pink'];
 const waitMaxMs = 15_000;
@@ -23,6 +23,15 @@ const requestsFile = 'src/storage/causal-store/core/requests/requests.ts';
 /** Two writes may have the same colour, so the vector is named too. */
 const describeHolding = (state: ReplicaState | undefined): string =>
   state === undefined ? 'no response' : `${state.value} at ${formatVector(state.vector)}`;
+
+const lacksWriteOf = (replica: ReplicaState, { write }: ReplicaState): boolean =>
+  write !== null && !includesWrite(replica.realVector, write);
+
+/** A replica, and the value that it held during a partition. */
+interface ConflictSide {
+  readonly name: string;
+  readonly value: string;
+}
 
 /** Two clients write one key on both sides of a partition. */
 export class KvsExperiment implements Experiment {
@@ -145,8 +154,8 @@ export class KvsExperiment implements Experiment {
         label: 'Reconnect',
         expectation:
           'The replicas exchange what they missed. The two writes are concurrent, so no vector can order ' +
-          'them. All keep the one with the later timestamp.',
-        keyRow: 'takes a write',
+          'them. All keep the one with the later timestamp, and the other one is lost.',
+        keyRow: 'concurrent',
         findBlocker: () => this.#requireConcurrentWrites(),
         run: () => this.#reconnect(),
       },
@@ -221,10 +230,40 @@ export class KvsExperiment implements Experiment {
   }
 
   async #reconnect(): Promise<StepObservation> {
+    const [left, right] = await Promise.all(
+      [this.#first, this.#last].map((each) => this.#network.stateOf(each)),
+    );
     await this.#network.reconnect();
     const agreement = await this.#agreement();
     this.#hasMerged = agreement.isAsExpected;
-    return agreement;
+    if (!this.#hasMerged || left === undefined || right === undefined) return agreement;
+    if (!lacksWriteOf(left, right) || !lacksWriteOf(right, left)) return agreement;
+
+    const sides = [
+      { name: this.#first.name, value: left.value },
+      { name: this.#last.name, value: right.value },
+    ];
+    const winner = sides.find(({ value }) => value === JSON.stringify(this.#latestValue));
+    const loser = sides.find((side) => side !== winner);
+    if (winner === undefined || loser === undefined) return agreement;
+
+    return { ...agreement, text: `${agreement.text} ${this.#explainConflict(winner, loser)}` };
+  }
+
+  /** A replica only compares timestamps, and a write that loses changes nothing, so it notes no conflict. */
+  #explainConflict(winner: ConflictSide, loser: ConflictSide): string {
+    const { note } = this.#context;
+    note(
+      loser.name,
+      `has replaced ${loser.value} with ${winner.value}. The two writes were concurrent: neither replica ` +
+        'had the other one. So the later timestamp wins',
+    );
+    note(
+      winner.name,
+      `has received ${loser.value} too, and discarded it, because its timestamp is earlier. That write is ` +
+        'lost, although its client was told that it succeeded',
+    );
+    return `The concurrent write of ${loser.value} is lost.`;
   }
 
   async #requireSharedValue(): Promise<StepBlocker | undefined> {

@@ -43,7 +43,7 @@ export function recallKvs(
     if (noted === undefined) return undefined;
 
     const value = noted.write === null ? 'nothing' : (writes.valueSetBy(noted.write) ?? 'unknown');
-    return { value, vector: writes.countsIn(noted.vector), realVector: noted.vector };
+    return { value, write: noted.write, vector: writes.countsIn(noted.vector), realVector: noted.vector };
   });
   const clientStates = clients.flatMap(({ name }) => stateOf<ClientState>(name, 'client') ?? []);
   return pictureOf(network, states, clientStates);

@@ -1,7 +1,7 @@
 import type { Fault } from 'holdfast/host';
 import type { ExperimentContext, PictureLink, RunningInstance } from 'holdfast/topology';
 import { experimentKey, type KeyVersionResponse, type VectorResponse } from '../replica/version-route.ts';
-import { ExperimentWrites, type RealVector } from './vectors.ts';
+import { ExperimentWrites, type RealVector, type WriteId } from './vectors.ts';
 
 const peerOf = ({ address }: RunningInstance): string => new URL(address).host;
 const dropTrafficOf = (peer: RunningInstance): Fault => ({
@@ -14,6 +14,8 @@ const dropTrafficOf = (peer: RunningInstance): Fault => ({
 export interface ReplicaState {
   /** The value's JSON, or `nothing`. */
   readonly value: string;
+  /** The write that has set the value, or null if there is none. */
+  readonly write: WriteId | null;
   /** Counts only the experiment's writes. */
   readonly vector: readonly number[];
   readonly realVector: RealVector;
@@ -83,7 +85,12 @@ export class ReplicaNetwork {
 
     if (key.version !== null) this.writes.learnValue(key.version, key.version.value ?? 'nothing');
     const realVector = applied.vector;
-    return { value: key.version?.value ?? 'nothing', vector: this.writes.countsIn(realVector), realVector };
+    return {
+      value: key.version?.value ?? 'nothing',
+      write: key.version,
+      vector: this.writes.countsIn(realVector),
+      realVector,
+    };
   }
 
   states(): Promise<(ReplicaState | undefined)[]> {

@@ -10,7 +10,7 @@ interface Write {
   readonly sequence: number;
 }
 
-type WriteId = Pick<KeyVersion, 'life' | 'sequence'>;
+export type WriteId = Pick<KeyVersion, 'life' | 'sequence'>;
 
 /** Returns the entries that a client's causal metadata names. */
 export function vectorOfToken(token: string): RealVector {
@@ -52,13 +52,16 @@ export class ExperimentWrites {
   /** For each replica, the number of its writes that any of the vectors covers. */
   countsIn(...vectors: readonly RealVector[]): number[] {
     const covered = this.#writes.filter(({ origin, sequence }) =>
-      vectors.some((vector) => (vector[origin] ?? 0) >= sequence),
+      vectors.some((vector) => includesWrite(vector, { life: origin, sequence })),
     );
     return Array.from({ length: this.#replicaCount }, (_, index) => {
       return covered.filter(({ writer }) => writer === index).length;
     });
   }
 }
+
+export const includesWrite = (vector: RealVector, { life, sequence }: WriteId): boolean =>
+  (vector[life] ?? 0) >= sequence;
 
 /** The positions at which a client has seen more than a replica has. Any of them makes the replica refuse. */
 export function positionsAhead(client: readonly number[], replica: readonly number[]): number[] {

@@ -37,7 +37,7 @@ function describeStoreChange(
   const isSameWrite = before?.life === write?.life && before?.sequence === write?.sequence;
   if (isSameWrite || write === null) return undefined;
   if (before === null) return 'takes a write as the first value of the key';
-  return 'takes a write with a later timestamp as the value of the key';
+  return 'takes a write as the new value of the key';
 }
 
 /**

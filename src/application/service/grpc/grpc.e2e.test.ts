@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { StringValueSchema } from '@bufbuild/protobuf/wkt';
 import * as grpcJs from '@grpc/grpc-js';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { type AssertionFailure, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { type CallContext, currentContext } from '../../../network/calls/index.ts';
@@ -65,6 +65,54 @@ beforeEach(() => {
 afterEach(async () => {
   client.close();
   await subject.stop();
+});
+
+describe('the message record', () => {
+  const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
+
+  /** Sends an empty request, and collects what the record says of its response. */
+  async function recordedCall(headers = {}) {
+    await start();
+    const responses = [];
+    onTestFinished(
+      host.messages.watch(({ type, description }) => type === 'sent' && responses.push(description.text)),
+    );
+
+    const session = http2.connect(`http://127.0.0.1:${subject.service.port}`);
+    const head = { ':method': 'POST', ':path': '/test.Subject/Ask', 'content-type': 'application/grpc' };
+    const stream = session.request({ ...head, te: 'trailers', traceparent, ...headers });
+    stream.end(Buffer.alloc(5)).resume();
+    stream.once('close', () => session.close());
+    return { stream, responses };
+  }
+
+  it('has no response for a call that its caller has cancelled', async () => {
+    const handled = Promise.withResolvers<string>();
+    handle = () => handled.promise;
+    const { stream, responses } = await recordedCall();
+    await expect.poll(() => context).toBeDefined();
+
+    const session = stream.session;
+    stream.close(http2.constants.NGHTTP2_CANCEL);
+    await once(session, 'close');
+    handled.resolve('late');
+    await subject.stop();
+    expect(responses).toEqual([]);
+  });
+
+  it('has the response of a handler that reports a cancellation itself', async () => {
+    handle = () => Promise.reject(new HoldfastError('cancelled', 'The job was cancelled.'));
+    const { responses } = await recordedCall();
+    await expect.poll(() => responses).toEqual(['responds CANCELLED to {to}']);
+  });
+
+  it('does not attribute the status at a deadline to the handler', async () => {
+    const handled = Promise.withResolvers<string>();
+    handle = () => handled.promise;
+    const { responses } = await recordedCall({ 'grpc-timeout': '200m' });
+    await expect.poll(() => responses).toEqual([expect.stringContaining('reports DEADLINE_EXCEEDED')]);
+    handled.resolve('late');
+  });
 });
 
 describe('a port shared by gRPC and HTTP', () => {

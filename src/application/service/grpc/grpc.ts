@@ -5,6 +5,7 @@ import {
   currentContext,
   previousAttemptsHeader,
   readAttempt,
+  recordEarlyEnd,
   recordRequestArrival,
   recordResponse,
   runInContext,
@@ -167,17 +168,21 @@ export class GrpcServerTransport {
     if (isHeld) call.signal.addEventListener('abort', drop);
   }
 
-  #recordResponse(context: CallContext | undefined, status: number): void {
+  /** A call that its caller has cancelled has a status too, but nothing is written to its closed stream. */
+  #recordResponse(call: ServerCall, context: CallContext | undefined, status: number): void {
     const { messages } = this.#options.host;
     if (!messages?.isOn || context?.callerSpanId === undefined) return;
-    recordResponse(messages, context.callerSpanId, grpcStatusName(status));
+    if (call.stream.closed || call.stream.destroyed) return;
+
+    if (call.headersSent) recordResponse(messages, context.callerSpanId, grpcStatusName(status));
+    else recordEarlyEnd(messages, context.callerSpanId, grpcStatusName(status));
   }
 
   #observe(event: GrpcEvent): void {
     if (event.type === 'call-ended') {
       const { call, procedure, status, latencyMs: durationMs } = event;
       const context = (call as TracedCall)[traced];
-      this.#recordResponse(context, status);
+      this.#recordResponse(call as ServerCall, context, status);
       if (!procedure.startsWith('grpc.')) {
         this.#options.requests?.procedureEnded({ context, procedure, status, durationMs });
       }

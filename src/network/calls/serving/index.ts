@@ -37,6 +37,7 @@ export { NewTrace } from '../trace.ts';
 export {
   describeCurrentResponse,
   noteStateOfCurrentResponse,
+  recordEarlyEnd,
   recordRequestArrival,
   recordResponse,
 } from './request-recorder.ts';

@@ -27,6 +27,12 @@ export function recordResponse(record: MessageRecord, id: string, status: string
   record.add({ type: 'sent', id: responseIdOf(id), description });
 }
 
+/** Records a status that the server has written without its handler, as it does at a deadline. */
+export function recordEarlyEnd(record: MessageRecord, id: string, status: string): void {
+  const description = { label: status, text: `reports ${status} to {to}, without waiting for its handler` };
+  record.add({ type: 'sent', id: responseIdOf(id), description });
+}
+
 /** Notes state that is read too slowly to be tracked, as a change that the current request has made. */
 export function noteStateOfCurrentResponse(record: MessageRecord, topic: string, state: unknown): void {
   const id = currentContext()?.callerSpanId;
