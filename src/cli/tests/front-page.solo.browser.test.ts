@@ -30,7 +30,8 @@ beforeAll(async () => {
   gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
 
   browser = await openBrowser();
-  page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  // These tests read the present after each step, so its replay must not play by itself.
+  page = await browser.newPage({ viewport: { width: 1280, height: 800 }, reducedMotion: 'reduce' });
   page.setDefaultTimeout(70_000);
 });
 
@@ -104,14 +105,12 @@ async function heal() {
 /** Resolves to the boxes that a line of the picture crosses. */
 const boxesOnLines = () =>
   page.locator('.picture').evaluate((picture) => {
-    const origin = picture.getBoundingClientRect();
     const points = [...picture.querySelectorAll('g path')].flatMap((path) =>
       Array.from({ length: 50 }, (_, index) => path.getPointAtLength((path.getTotalLength() * index) / 49)),
     );
-    const crosses = (box, { x, y }) => {
+    const crosses = (box, point) => {
       const { left, right, top, bottom } = box.getBoundingClientRect();
-      const pageX = x + origin.left;
-      const pageY = y + origin.top;
+      const { x: pageX, y: pageY } = point.matrixTransform(picture.querySelector('svg').getScreenCTM());
       return pageX > left + 2 && pageX < right - 2 && pageY > top + 2 && pageY < bottom - 2;
     };
     const boxes = [...picture.querySelectorAll('.box')];
@@ -139,6 +138,7 @@ async function expectReadablePicture() {
   const picture = await region('Processes').boundingBox();
   const button = await lastButton.boundingBox();
   expect(picture.y).toBeGreaterThanOrEqual(0);
+  expect(picture.height).toBeLessThanOrEqual(400);
   expect(button.y).toBeGreaterThan(picture.y + picture.height);
   await page.setViewportSize({ width: 1280, height: 800 });
 }
@@ -158,12 +158,12 @@ describe('without the token', () => {
     await expectAccessible();
   });
 
-  it('the links lead to each page, guide and list of requirements', async () => {
+  it('the links lead to each page, README, guide and list of requirements', async () => {
     await page.goto(gateway);
     await region('echo').waitFor();
     const links = await page.locator('.system footer a').evaluateAll((all) => all.map(({ href }) => href));
 
-    expect(links).toHaveLength(12);
+    expect(links).toHaveLength(16);
     for (const link of links) {
       if (link.includes('.md')) {
         await page.goto(link);
@@ -223,6 +223,9 @@ describe('the experiments', () => {
     expect(await step(2)).toMatch(/HTTP: 503 .*timed out.* gRPC: 503 .*timed out.* check: 200/);
     await textOf('Messages').toMatch(/echo-a-1 now waits 3 s.*gives up waiting for echo-a/s);
     await textOf('Messages').not.toMatch(/to echo-a-\d\. It never arrived/);
+    expect(await page.locator('.caption').innerText()).toMatch(/^Present/);
+    await unfoldedMessages().toMatch(/responds 503.*echo-a-\d still finishes a call/s);
+    await textOf('Messages').not.toMatch(/echo-a-\d responds/);
     expect(await step(3)).toMatch(/HTTP: 503 .*is down.* gRPC: 503 .*is down.* check: 200/);
     await expectReadablePicture();
     expect(await step(4)).toMatch(/HTTP: 200 .* gRPC: 200/);
@@ -251,8 +254,11 @@ describe('the experiments', () => {
     await expectReadablePicture();
     expect(await step(5)).toContain('"blue" at kvs-3: 200');
     expect(await blockedStep(4)).toContain('kvs-3 no longer holds the old colour. Press step 6 first');
-    expect(await step(6)).toBe('All 3 replicas hold "blue".');
-    await textOf('Messages').toContain('kvs-1 takes a write with a later timestamp');
+    expect(await step(6)).toBe('All 3 replicas hold "blue". The concurrent write of "green" is lost.');
+    await textOf('Messages').toMatch(
+      /kvs-1 has replaced "green" with "blue"\. The two writes were concurrent/,
+    );
+    await textOf('Messages').toContain('kvs-3 has received "green" too, and discarded it');
     expect(await step(7)).toBe('Ada read at kvs-3: 200 "blue".');
     await textOf('The code').toContain('!state.coversAll(token)');
   });

@@ -117,6 +117,9 @@ it('works by keyboard, says whether it is past or present, and has no barriers',
   await page.getByRole('list', { name: 'The end of its log' }).nth(2).waitFor();
   await press('Kill the leader, and buy');
   await messages.getByText('Key row').waitFor();
+  await caption().toMatch(/^Past, ([2-9]|\d\d) of/);
+  expect(await page.locator(':focus').innerText()).toBe('Kill the leader, and buy');
+  await page.keyboard.press('Escape');
   await caption().toMatch(/^Present/);
 
   await press('Key row');
@@ -128,6 +131,13 @@ it('works by keyboard, says whether it is past or present, and has no barriers',
   await page.setViewportSize({ width: 390, height: 800 });
   expect(await barriersOf(page, 'dark')).toEqual([]);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+
+  await messages
+    .getByRole('listitem')
+    .nth(8)
+    .evaluate((row) => row.scrollIntoView());
+  const picture = await page.getByRole('region', { name: 'Processes' }).boundingBox();
+  expect((await page.locator('.lanes').boundingBox()).y).toBeCloseTo(picture.y + picture.height, -0.5);
 
   await press('Row', 'Home', 'slider');
   await caption().toMatch(/^Past, 1 of \d+ This is the starting point/);
@@ -151,4 +161,31 @@ it('works by keyboard, says whether it is past or present, and has no barriers',
     .first()
     .press('Enter');
   await messages.locator('[data-in-fold=true]').nth(2).waitFor();
+});
+
+it('plays the replay of a step once, and not that of healing or of free play', async () => {
+  const browser = await openBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  page.setDefaultTimeout(60_000);
+  const caption = page.locator('.caption');
+  await page.goto(`${address.origin}/start/toystore${address.search}`);
+
+  const freePlay = page.getByRole('region', { name: 'Free play' });
+  for (const button of [page.getByRole('button', { name: 'Heal' }), freePlay.getByRole('button').first()]) {
+    const label = await button.innerText();
+    await button.click();
+    await page.getByText(`“${label}”, in the order of sending`).waitFor();
+    expect(await caption.innerText()).toMatch(/^Present/);
+  }
+
+  await page.getByRole('combobox', { name: 'Speed' }).selectOption('4');
+  const step = page.getByRole('region', { name: 'Steps' }).getByRole('listitem').first();
+  for (let run = 1; run <= 2; run++) {
+    await step.getByRole('button').first().click();
+    await caption.getByText(/^Past/).waitFor();
+    expect(await step.innerText()).toContain('As expected.');
+    await caption.getByText('Present').waitFor();
+    await page.getByRole('button', { name: 'Play', exact: true }).waitFor();
+  }
 });

@@ -24,7 +24,10 @@ export interface ShowcaseIntroduction {
   readonly question: string;
   /** A path at the gateway. */
   readonly page: { readonly label: string; readonly path: string };
-  /** Pages of Holdfast's manual by their labels: `{ Guide: 'guides/echo.md' }`. */
+  /**
+   * Pages of Holdfast's manual by their labels: `{ Guide: 'guides/echo.md' }`. The files to which the manual
+   * links are below `project/`.
+   */
   readonly manual: Readonly<Record<string, string>>;
 }
 

@@ -12,7 +12,11 @@ export default {
       'Four services with their own databases stand behind one gateway.',
     question: 'Do a chat and a deletion survive a crash?',
     page: { label: 'Open the booking page', path: '/barbershop/' },
-    manual: { Guide: 'guides/barbershop.md', Requirements: 'requirements.md#barbershop' },
+    manual: {
+      README: 'project/systems/barbershop/README.md',
+      Guide: 'guides/barbershop.md',
+      Requirements: 'requirements.md#barbershop',
+    },
   },
   createExperiment: (context) => new BarbershopExperiment(context),
   lessons: {

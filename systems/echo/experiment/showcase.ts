@@ -9,7 +9,11 @@ export default {
       'When A is slow or down, B waits a second at most, says so, and stays up.',
     question: 'What does B do when A fails?',
     page: { label: 'Call B', path: '/echo-b/call-echo?msg=hello' },
-    manual: { Guide: 'guides/echo.md', Requirements: 'requirements.md#echo' },
+    manual: {
+      README: 'project/systems/echo/README.md',
+      Guide: 'guides/echo.md',
+      Requirements: 'requirements.md#echo',
+    },
   },
   createExperiment: (context) => new EchoExperiment(context),
 } satisfies Showcase;

@@ -9,7 +9,11 @@ export default {
       'No client ever reads a value older than one it has seen.',
     question: 'What happens when the network splits?',
     page: { label: 'List the replicas', path: '/kvs-service/view' },
-    manual: { Guide: 'guides/kvs.md', Requirements: 'requirements.md#kvs' },
+    manual: {
+      README: 'project/systems/kvs/README.md',
+      Guide: 'guides/kvs.md',
+      Requirements: 'requirements.md#kvs',
+    },
   },
   createExperiment: (context) => new KvsExperiment(context),
 } satisfies Showcase;

@@ -164,6 +164,8 @@ function pictureOf({ lastOrder, cache, stock, replicas }: StoreState): Experimen
       'toystore-1 is the front end. The leader logs the intent to buy, takes the stock from the catalog, ' +
       'and logs the order. Each order server shows the end of its log, where t2 means term 2. An entry is ' +
       'dashed until the server knows that it is committed, and the bar marks the last committed one. ' +
+      'Two kinds of entry belong to Raft itself. "config" lists the servers that vote. "empty" is a new ' +
+      "leader's first entry, whose commit also commits all earlier ones. " +
       'A server that is down shows what it held last.',
   };
 }

@@ -9,7 +9,11 @@ export default {
       'They elect a leader, and replace it when it dies.',
     question: 'What happens when the leader dies?',
     page: { label: 'Open the toy store', path: '/toystore/' },
-    manual: { Guide: 'guides/toystore.md', Requirements: 'requirements.md#toystore' },
+    manual: {
+      README: 'project/systems/toystore/README.md',
+      Guide: 'guides/toystore.md',
+      Requirements: 'requirements.md#toystore',
+    },
   },
   createExperiment: (context) => new ToystoreExperiment(context),
 } satisfies Showcase;

@@ -1,4 +1,4 @@
-import type { CSSProperties, ReactNode } from 'react';
+import { type CSSProperties, type ReactNode, useRef } from 'react';
 import type { Exchange, ExperimentFrame } from '../../showcase/wire.ts';
 import { FreePlay, HealButton, Steps } from './actions.tsx';
 import { CodeSection } from './code.tsx';
@@ -7,7 +7,9 @@ import { Picture, PictureNotes } from './picture.tsx';
 import { Problem } from './problem.tsx';
 import { ReplayCaption, ReplayControls } from './replay-controls.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
+import { ShrinkToFit } from './shrink-to-fit.tsx';
 import { type LiveExperiment, useExperiment } from './use-experiment.ts';
+import { useHeight } from './use-height.ts';
 import { useReplay } from './use-replay.ts';
 
 interface ExperimentPageProps {
@@ -38,9 +40,11 @@ export function ExperimentPage({ listing, next }: ExperimentPageProps): ReactNod
 function Stage({ frame, experiment }: { frame: ExperimentFrame; experiment: LiveExperiment }): ReactNode {
   const player = useReplay(frame);
   const { row, past, before, speed } = player;
+  const pinned = useRef<HTMLElement>(null);
+  const style = { '--pinned-height': `${useHeight(pinned)}px` } as CSSProperties;
 
   return (
-    <div className="experiment" data-stale={!experiment.isConnected}>
+    <div className="experiment" data-stale={!experiment.isConnected} style={style}>
       <section className="card steps" aria-labelledby="steps">
         <header>
           <h2 id="steps">Steps</h2>
@@ -51,17 +55,20 @@ function Stage({ frame, experiment }: { frame: ExperimentFrame; experiment: Live
       </section>
       <div className="stage">
         <section
+          ref={pinned}
           className="card live"
           aria-label="Processes"
           data-past={past !== undefined}
           style={{ '--speed': speed } as CSSProperties}
         >
           <ReplayControls player={player} />
-          <Picture
-            moment={past ?? frame}
-            before={before}
-            shown={row?.kind === 'entry' ? row.entry : undefined}
-          />
+          <ShrinkToFit>
+            <Picture
+              moment={past ?? frame}
+              before={before}
+              shown={row?.kind === 'entry' ? row.entry : undefined}
+            />
+          </ShrinkToFit>
           <ReplayCaption player={player} />
         </section>
         <div className="notes">

@@ -60,7 +60,7 @@ export function ReplayControls({ player }: PlayerProps): ReactNode {
 }
 
 /** Says whether the picture is past or present, and what happened at its row. */
-export function ReplayCaption({ player: { rows, position, row } }: PlayerProps): ReactNode {
+export function ReplayCaption({ player: { rows, position, row, isAutomatic } }: PlayerProps): ReactNode {
   if (position === undefined || row === undefined) {
     return (
       <output className="caption">
@@ -71,8 +71,9 @@ export function ReplayCaption({ player: { rows, position, row } }: PlayerProps):
       </output>
     );
   }
+  // A screen reader should announce the step's result, and not rows that nobody has asked for.
   return (
-    <output className="caption">
+    <output className="caption" aria-live={isAutomatic ? 'off' : undefined}>
       <b className="tense">
         Past, {position + 1} of {rows.length}
       </b>{' '}

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react';
+import { useEffect, useEffectEvent, useState } from 'react';
 import type { ActionView, ExperimentFrame, Replay, ReplayMoment } from '../../showcase/wire.ts';
 import { fetchConsoleApi } from '../live/request.ts';
 import { type ReplayRow, rowsOf } from './replay-rows.ts';
@@ -7,6 +7,9 @@ import { type ReplayRow, rowsOf } from './replay-rows.ts';
 const rowMs = 1_800;
 
 export const speeds = [0.5, 1, 2, 4];
+
+/** `automatic` is the playing that follows a step. It returns to the present at its end, and at any press. */
+type Playback = 'paused' | 'requested' | 'automatic';
 
 export interface ReplayPlayer {
   /** The action whose replay this is. Undefined until one has ended. */
@@ -22,6 +25,7 @@ export interface ReplayPlayer {
 
   readonly speed: number;
   readonly isPlaying: boolean;
+  readonly isAutomatic: boolean;
   readonly showsRoutine: boolean;
   show(position: number | undefined): void;
   setPlaying(isPlaying: boolean): void;
@@ -32,27 +36,37 @@ export interface ReplayPlayer {
   select(action: ActionView): void;
 }
 
-/** Loads the replay of the latest action, or of the one that the reader has selected, and plays it. */
+/**
+ * Loads the replay of the latest action, or of the one that the reader has selected, and plays it. The replay
+ * of a step that has just succeeded plays by itself.
+ */
 export function useReplay(frame: ExperimentFrame): ReplayPlayer {
   const actions = [...frame.steps, ...Object.values(frame.controls).flat(), frame.heal];
   const [selectedId, setSelectedId] = useState<string>();
   const [position, setPosition] = useState<number>();
-  const [isPlaying, setPlaying] = useState(false);
+  const [playback, setPlayback] = useState<Playback>('paused');
   const [showsRoutine, setShowsRoutine] = useState(false);
   const [openFolds, setOpenFolds] = useState<ReadonlySet<number>>(new Set());
   const [speed, setSpeed] = useState(1);
 
   const show = (next: number | undefined): void => {
-    setPlaying(false);
+    setPlayback('paused');
     setPosition(next);
   };
+  const isPlaying = playback !== 'paused';
+  const isAutomatic = playback === 'automatic';
+  useAnyPress(isAutomatic, () => show(undefined));
+
+  const runCount = actions.find(({ id }) => id === frame.lastActionId)?.runCount;
   const isAnyRunning = actions.some(({ outcome }) => outcome?.state === 'running');
   // biome-ignore lint/correctness/useExhaustiveDependencies: each new action takes the picture back.
   useEffect(() => {
     setSelectedId(undefined);
     setOpenFolds(new Set());
-    show(undefined);
-  }, [frame.lastActionId, isAnyRunning]);
+    const isPlayed = !isAnyRunning && playsByItself(frame);
+    setPosition(isPlayed ? 0 : undefined);
+    setPlayback(isPlayed ? 'automatic' : 'paused');
+  }, [frame.lastActionId, runCount, isAnyRunning]);
 
   const action = actions.find(
     ({ id, outcome }) => id === (selectedId ?? frame.lastActionId) && outcome?.state !== 'running',
@@ -62,24 +76,19 @@ export function useReplay(frame: ExperimentFrame): ReplayPlayer {
   const row = position === undefined ? undefined : rows[position];
   const previousRow = position === undefined ? undefined : rows[position - 1];
 
-  const isLoaded = replay !== undefined;
   const isAtEnd = position !== undefined && position >= rows.length - 1;
-  useEffect(() => {
-    if (!isPlaying || !isLoaded) return;
-    const timer = setTimeout(
-      () => (isAtEnd ? setPlaying(false) : setPosition((position ?? -1) + 1)),
-      rowMs / speed,
-    );
-    return () => clearTimeout(timer);
-  }, [isPlaying, isLoaded, position, isAtEnd, speed]);
+  useRowTimer(isPlaying && replay !== undefined, position, speed, () => {
+    if (isAtEnd) show(isAutomatic ? undefined : position);
+    else setPosition((position ?? -1) + 1);
+  });
 
   return {
-    ...{ action, replay, rows, position, row, isPlaying, speed, showsRoutine, show, setSpeed },
+    ...{ action, replay, rows, position, row, isPlaying, isAutomatic, speed, showsRoutine, show, setSpeed },
     past: row && replay?.moments[row.moment],
     before: row && previousRow && replay?.moments[previousRow.moment],
     setPlaying(next) {
       if (next && (position === undefined || isAtEnd)) setPosition(0);
-      setPlaying(next);
+      setPlayback(next ? 'requested' : 'paused');
     },
     setShowsRoutine(next) {
       show(undefined);
@@ -93,9 +102,44 @@ export function useReplay(frame: ExperimentFrame): ReplayPlayer {
       setSelectedId(id);
       setOpenFolds(new Set());
       setPosition(0);
-      setPlaying(true);
+      setPlayback('requested');
     },
   };
+}
+
+function playsByItself({ steps, lastActionId }: ExperimentFrame): boolean {
+  const step = steps.find(({ id }) => id === lastActionId);
+  return step?.outcome?.state === 'done' && !matchMedia('(prefers-reduced-motion: reduce)').matches;
+}
+
+/** Calls `onEnd` when the row at `position` has been shown for long enough. */
+function useRowTimer(isOn: boolean, position: number | undefined, speed: number, onEnd: () => void): void {
+  const end = useEffectEvent(onEnd);
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each row gets a new timer.
+  useEffect(() => {
+    if (!isOn) return;
+    const timer = setTimeout(() => end(), rowMs / speed);
+    return () => clearTimeout(timer);
+  }, [isOn, position, speed]);
+}
+
+/**
+ * Calls `onPress` for a click or a key, before the page handles it. A press in the player or the diagram does
+ * not count, because it decides by itself which row is shown.
+ */
+function useAnyPress(isListening: boolean, onPress: () => void): void {
+  const pressed = useEffectEvent(onPress);
+  useEffect(() => {
+    if (!isListening) return;
+
+    const listening = new AbortController();
+    const listener = ({ target }: Event): void => {
+      if (!(target instanceof Element) || target.closest('.player, .sequence') === null) pressed();
+    };
+    for (const type of ['click', 'keydown'])
+      addEventListener(type, listener, { capture: true, signal: listening.signal });
+    return () => listening.abort();
+  }, [isListening]);
 }
 
 function useLoadedReplay(sessionId: string, action: ActionView | undefined): Replay | undefined {
