@@ -2,12 +2,14 @@ import { isRoutineLevel } from './start-noise.ts';
 
 /**
  * The warnings that a start causes by itself: its processes become ready in any order, they compete for the
- * CPU, and the demo data arrives as a burst of requests. A process that does not start is reported by `up`.
+ * CPU, the demo data arrives as a burst of requests, and no schedule ran before it. A process that does not
+ * start is reported by `up`.
  */
 const warningsOfStart = [
   /No instance of \S+ is registered and ready/,
   /\b(?:process paused|peer silent)\b/,
   /ALERT: Load on /,
+  /\bruns skipped\b/,
 ];
 
 const warningLevel = /^(?:[\d-]+ [\d:.]+ )?WARN |^\{.*?"(?:log\.)?level":"warn"/i;
