@@ -37,6 +37,7 @@ async function startSubject({ hasOwnProtocol = true } = {}) {
         const routes = [
           { method: 'POST', path: '/echo/:name', callers: ['caller'], handle: echo },
           { method: 'POST', path: '/wait', handle: wait },
+          { method: 'POST', path: '/query', handle: async ({ query }) => ({ status: 200, body: query }) },
         ];
         await serveRoutes(app, context, routes);
         if (!hasOwnProtocol) return;
@@ -122,6 +123,33 @@ describe('a caller with a fixed address', () => {
     await expect.poll(usesLink).toBe(true);
 
     expect(await usesLink({ headers: { 'x-more': '1' } })).toBe(false);
+  });
+
+  it('keeps the whole query on a link, and leaves a path that is not the route to HTTP', async () => {
+    const { send, usesLink } = fixedCallerOf(await startSubject());
+    await expect.poll(usesLink).toBe(true);
+
+    expect((await send('/query?a=b?c&d=1', '/query')).json()).toEqual({ a: 'b?c', d: '1' });
+    for (const path of ['/echo/a/b', '/echo', '/other/a'])
+      expect((await send(path, '/echo/:name')).status).toBe(404);
+    for (const path of ['/echo/a b', '/echo/a\nb'])
+      await expect(send(path, '/echo/:name')).rejects.toMatchObject({ code: 'invalid_argument' });
+  });
+
+  it('does not break the other calls on a link when a write with a short timeout is given up', async () => {
+    const subject = await startSubject();
+    const { send, usesLink } = fixedCallerOf(subject);
+    await expect.poll(usesLink).toBe(true);
+    const patient = new AbortController();
+    const other = send('/wait', '/wait', { signal: patient.signal }).catch((error) => error);
+    await expect.poll(() => subject.seen.waiting).toBe(1);
+
+    const impatient = send('/wait', '/wait', { signal: new AbortController().signal, timeoutMs: 100 });
+    await expect(impatient).rejects.toMatchObject({ code: 'deadline_exceeded' });
+    expect(await usesLink()).toBe(true);
+
+    patient.abort();
+    expect(await other).toMatchObject({ code: 'cancelled' });
   });
 
   it('ignores an offer for another address, as it would come through a proxy', async () => {

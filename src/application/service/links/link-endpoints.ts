@@ -218,7 +218,8 @@ export class LinkRpcServer {
       const body: unknown = json === '' ? undefined : JSON.parse(json);
       if (target === template && !template.includes(':'))
         return { params: empty, query: empty, headers, body, socket };
-      const [path = '', search = ''] = target.split('?', 2);
+      const [path = ''] = target.split('?', 1);
+      const search = target.slice(path.length + 1);
       const params = pathParametersOf(template.split('/'), path.split('/'));
       return { params, query: parseQueryString(search), headers, body, socket };
     } catch {

@@ -15,6 +15,7 @@ import {
   linkIdempotencyKeyPattern,
   linkMessageKinds,
   linkRequestBytesMax,
+  linkResettingCallMsMin,
   linkResponseTooLargeStatus,
 } from './wire.ts';
 
@@ -85,10 +86,10 @@ class LinkAttempt implements Sending {
     const isSmall = body.length + http.path.length + (terms.user?.length ?? 0) <= linkRequestBytesMax;
     // A call whose idempotency key is not a valid header value goes over HTTP, which reports the error.
     const key = terms.idempotencyKey;
-    const connection =
-      isSmall && (key === undefined || linkIdempotencyKeyPattern.test(key))
-        ? connections.acquire(target.instance)
-        : undefined;
+    const isKeyValid = key === undefined || linkIdempotencyKeyPattern.test(key);
+    const isLikelyToReset = terms.resetsOnAbort === true && target.remainingMs < linkResettingCallMsMin;
+    const usesLink = isSmall && isKeyValid && !isLikelyToReset;
+    const connection = usesLink ? connections.acquire(target.instance) : undefined;
     if (connection === undefined) {
       this.overHttp = http.send(target);
       return;

@@ -4,10 +4,14 @@ import type { LinkRequestOptions } from './exchange.ts';
 
 const idempotencyKeyHeader = 'idempotency-key';
 
+/** Printable ASCII without a fragment. Any other target is left to HTTP, which reports the error. */
+const plainTarget = /^[!"$-~]+$/;
+
 /** Returns undefined for a request that names no route, or that has something which a link does not carry. */
 export function linkOptionsOfRoutedRequest(options: RequestOptions): LinkRequestOptions | undefined {
-  const { route, headers = {}, body, responseBytesMax, signal } = options;
+  const { route, path, headers = {}, body, responseBytesMax, signal } = options;
   if (route === undefined || body !== undefined || responseBytesMax !== undefined) return undefined;
+  if (!matchesRoute(path, route)) return undefined;
 
   // The link's handshake has proved the cluster key.
   const isCarried = (name: string): boolean => name === keyHeader || name === idempotencyKeyHeader;
@@ -19,4 +23,17 @@ export function linkOptionsOfRoutedRequest(options: RequestOptions): LinkRequest
     idempotencyKey: headers[idempotencyKeyHeader],
     resetsOnAbort: signal !== undefined && method !== 'GET',
   };
+}
+
+/** On a link the route alone selects the handler, so a path that is not the route's must use HTTP. */
+function matchesRoute(target: string, route: string): boolean {
+  if (!plainTarget.test(target)) return false;
+
+  const [path = ''] = target.split('?', 1);
+  const segments = path.split('/');
+  const names = route.split('/');
+  return (
+    names.length === segments.length &&
+    names.every((name, index) => name.startsWith(':') || name === segments[index])
+  );
 }
