@@ -4,9 +4,11 @@
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
 import { defineEvent } from '../../application/events/index.ts';
-import { callerOf } from '../../application/service/index.ts';
+import { callerOf, defineService, serveRoutes } from '../../application/service/index.ts';
 import { defineSaga } from '../../application/transactions/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Calls } from '../../network/calls/index.ts';
+import { linkMagic } from '../../network/link/index.ts';
 
 const Charged = defineEvent('payments.charged', z.object({ cents: z.int() }));
 const seen = z.object({ caller: z.string().optional(), isOverLink: z.boolean() });
@@ -52,6 +54,27 @@ const payments = () =>
     },
   });
 
+/** Like a replica, it uses plain links for a protocol of its own, and takes calls on the same port. */
+const stock = () =>
+  defineService({
+    name: 'stock',
+    allow: { connections: ['mail'] },
+    async http(app, context) {
+      context.acceptConnections(linkMagic, (connection) => {
+        context.log.info('own protocol reached');
+        connection.destroy();
+        return { received() {}, closed() {} };
+      });
+      const handle = async () => ({ status: 200, body: {} });
+      await serveRoutes(app, context, [{ method: 'GET', path: '/ledger', callers: ['orders'], handle }]);
+    },
+  });
+
+async function readLedger(calls: Calls) {
+  const { status, headers } = await calls.request('stock', { path: '/ledger', route: '/ledger' });
+  return { status, isOverLink: headers.date === undefined };
+}
+
 /**
  * Defines a service that performs the action named in the request, and responds with the result or the
  * error's message.
@@ -63,10 +86,11 @@ function client(name: string) {
     sagas: { pay },
     consumers: { count: { on: Charged, effect: ({ payload }) => received.push(payload.cents) } },
     handlers: {
-      async relay({ what }, { payments, sagas }) {
+      async relay({ what }, { payments, sagas, calls }) {
         try {
           if (what === 'charge' || what === 'rates') return await payments[what]();
           if (what === 'whoami') return await payments.whoami(undefined, { user: { id: 'ada' } });
+          if (what === 'ledger') return await readLedger(calls);
           if (what === 'events') return received;
           return await sagas.pay.start({});
         } catch (error) {
@@ -79,4 +103,5 @@ function client(name: string) {
 }
 
 const name = process.env.HOLDFAST_SERVICE ?? '';
-export default name === 'payments' ? payments() : client(name);
+const servers = { payments, stock };
+export default name === 'payments' || name === 'stock' ? servers[name]() : client(name);

@@ -1,14 +1,17 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { connect } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Agent, request } from 'undici';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { linkMagic } from '../../network/link/index.ts';
 import { TestFolder } from '../testing/harness.ts';
 
 const module = fileURLToPath(new URL('../testing/identity-app.ts', import.meta.url));
 const configOf = (rest = '') => `const service = { module: '${module}' };
-  export default { serviceIdentity: true, services: { payments: service, orders: service, mail: service },
+  export default { serviceIdentity: true,
+    services: { payments: service, orders: service, mail: service, stock: service },
     registry: { port: 0 }, gateway: { port: 0 }, collector: { port: 0 }, console: { port: 0 }, ${rest} };`;
 const folder = new TestFolder(configOf());
 const read = (file) => readFileSync(join(folder.data, file), 'utf8');
@@ -53,6 +56,35 @@ it('an operation refuses a service that it does not list, over HTTP and over a l
   expect(await as('mail', 'payments', 'POST /rpc/charge', {})).toMatchObject({ status: 403 });
   await expect.poll(() => attempt('mail', 'rates')).toMatchObject({ isOverLink: true });
   expect(await attempt('mail', 'charge')).toMatch(/^permission_denied: .*refuses mail.*callers of charge/);
+});
+
+it('a route checks its caller over a link, whoever may use the protocol beside it', async () => {
+  await expect.poll(() => attempt('orders', 'ledger')).toEqual({ status: 200, isOverLink: true });
+  await expect.poll(() => attempt('mail', 'ledger')).toEqual({ status: 403, isOverLink: true });
+});
+
+it('allow.connections guards the protocol of a service that also takes calls over a link', async () => {
+  const dialAs = (name) => {
+    const [cert, key, ca] = ['tls.crt', 'tls.key', 'ca.crt'].map((file) =>
+      read(`identities/${name}/${file}`),
+    );
+    const socket = connect(ports.stock, '127.0.0.1', {
+      cert,
+      key,
+      ca,
+      servername: 'cluster.holdfast.internal',
+    });
+    onTestFinished(() => void socket.destroy());
+    socket.on('error', () => {}).write(linkMagic);
+  };
+  const log = () => read('logs/stock-1.log');
+
+  dialAs('orders');
+  await expect.poll(log).toContain('refuses orders, which is not among allow.connections');
+  expect(log()).not.toContain('own protocol reached');
+
+  dialAs('mail');
+  await expect.poll(log).toContain('own protocol reached');
 });
 
 it('only a listed service may call on behalf of a user', async () => {
