@@ -31,6 +31,8 @@ export async function startOwnProcess(
   const child = spawn(process.execPath, [main], {
     env: { ...defaults, ...variables },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    // Ctrl-C goes to the terminal's whole process group, and the orders are still checked after it.
+    detached: process.platform !== 'win32',
   });
 
   const port = await readyPort(child, part);

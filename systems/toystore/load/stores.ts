@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadContext, RunningInstance } from 'holdfast/topology';
 import { type OwnProcess, startOwnProcess } from './own-process.ts';
+import { createPrivateFolder } from './private-folder.ts';
 import { addressVariablesOf, type StoreBackEnd, startPrivateBackEnd } from './private-store.ts';
 import type { CacheMode } from './results.ts';
 import type { LoadTestSettings } from './settings.ts';
@@ -63,9 +64,7 @@ export class LoadedStores {
 
   async #startPrivateStore(cache: 'on' | 'off'): Promise<LoadedStore> {
     // The data folder is on the disk that the running store uses, unlike a temporary folder.
-    const parent = join(this.#context.dataFolder, 'load');
-    mkdirSync(parent, { recursive: true });
-    this.#folder ??= mkdtempSync(join(parent, 'private-stores-'));
+    this.#folder ??= createPrivateFolder(join(this.#context.dataFolder, 'load'));
 
     const backEnd = await startPrivateBackEnd(join(this.#folder, cache), this.#start);
     const replicas = backEnd.orders.map((address, index) => ({

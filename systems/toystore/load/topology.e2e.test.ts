@@ -44,3 +44,18 @@ it('compares the cache modes on private stores, and leaves the running store alo
   expect(await lastOrder()).toEqual(before);
   expect(readdirSync(join(project.data, 'load'))).toEqual(['toystore']);
 });
+
+it('checks and deletes the private stores after Ctrl-C in a terminal', async () => {
+  const load = project.start(
+    ['load', 'toystore', '--prob', '0.5', '--seconds', '30'],
+    {},
+    { detached: true },
+  );
+  await load.sees(/lookups\/s/);
+
+  process.kill(-load.child.pid, 'SIGINT');
+
+  expect((await load.exit).code, load.output).toBe(0);
+  expect(load.output).toContain('The 3 replicas of each store hold the same orders');
+  expect(readdirSync(join(project.data, 'load'))).toEqual(['toystore']);
+});
