@@ -121,6 +121,11 @@ export class Nodes {
     return this.#incarnations.values();
   }
 
+  /** @deprecated Use `incarnations`. */
+  get lives(): Iterable<Incarnation> {
+    return this.incarnations;
+  }
+
   get vouched(): Iterable<readonly [string, ResubmittedRecordRange]> {
     return this.#ofKind(false);
   }

@@ -80,6 +80,11 @@ export class Ledger {
     return this.#delivery;
   }
 
+  /** @deprecated Use `delivery`. */
+  get intake(): CausalDelivery {
+    return this.#delivery;
+  }
+
   /** Undefined before the first start of a new disk. */
   get identity(): ReplicaIdentity | undefined {
     return this.#identity;
@@ -101,6 +106,11 @@ export class Ledger {
 
   /** Whether a snapshot or an identity is about to take effect. Nothing is accepted or collected then. */
   get isInstalling(): boolean {
+    return this.#isInstalling;
+  }
+
+  /** @deprecated Use `isInstalling`. */
+  get isPublishing(): boolean {
     return this.#isInstalling;
   }
 
