@@ -120,10 +120,20 @@ function overlap(
   });
 }
 
-/** In one process, the other call may wait for the held one's mutex or connection, and time out there. */
-function mayHaveGivenUpWaiting({ instance }: ConcurrentCallPair, found: TrialObservation): boolean {
-  const hasReachedStore = [...found.points, ...found.uncommitted].some(({ isDuringHold }) => isDuringHold);
-  return instance === 0 && didOnlySecondCallReturn500(found) && !hasReachedStore;
+/**
+ * In one process, the other call may wait for the held one's mutex or connection, and time out there. It then
+ * fails before the hold ends, and later than it responds when it runs alone.
+ */
+function mayHaveGivenUpWaiting(
+  { instance }: ConcurrentCallPair,
+  { otherAlone }: SerialResults,
+  found: TrialObservation,
+): boolean {
+  const [, timing] = found.responseTimings;
+  if (instance !== 0 || !didOnlySecondCallReturn500(found) || !timing?.isDuringHold) return false;
+
+  const usualMs = otherAlone.responseTimings[0]?.durationMs ?? 0;
+  return timing.durationMs > usualMs + limits.quietMs;
 }
 
 async function* violationsIn(
@@ -149,7 +159,7 @@ async function* violationsIn(
   // A timeout may have been caused by pausing the call, and not by a bug.
   const failed = calls.find((_, index) => found.replies[index]?.status === 500);
   const mayHaveTimedOut =
-    stallMs > 0 || race.point.kind === 'request' || mayHaveGivenUpWaiting(race, found);
+    stallMs > 0 || race.point.kind === 'request' || mayHaveGivenUpWaiting(race, serial, found);
   if (found.replies.some(isReplyOutcomeUnknown) && (failed === undefined || mayHaveTimedOut)) return;
 
   yield unfinishedWorkViolation(violation);

@@ -45,11 +45,18 @@ export interface ExternalApiEffect {
   readonly mayBeRepeated?: boolean;
 }
 
+/** When a call got its response. */
+export interface ResponseTiming {
+  readonly durationMs: number;
+  readonly isDuringHold: boolean;
+}
+
 /** The observed results of a trial, which is one run of some calls from a known state. */
 export interface TrialObservation {
   /** In the order in which the calls were sent. */
   readonly calls: readonly SimulatedCall[];
   readonly replies: readonly CallReply[];
+  readonly responseTimings: readonly ResponseTiming[];
   readonly points: readonly VisitedFaultPoint[];
   /** The points after writes whose transaction was still open. */
   readonly uncommitted: readonly VisitedFaultPoint[];

@@ -175,6 +175,7 @@ export class ExplorationSession {
     const observation = {
       ...aliases.toRecorded({ replies, added, removed, outside }),
       calls: trial.calls,
+      responseTimings: trial.responseTimings,
       points: trial.points,
       uncommitted: trial.uncommitted,
       ambiguous: trial.ambiguous,

@@ -12,7 +12,7 @@ import type { UnfinishedWork } from '../stores/tables/store.ts';
 import { AdvisoryLockTracker } from './advisory-locks.ts';
 import type { IncidentalKeys } from './incidental-keys.ts';
 import { limits } from './limits.ts';
-import type { VisitedFaultPoint } from './observation.ts';
+import type { ResponseTiming, VisitedFaultPoint } from './observation.ts';
 import { expireTimer, isApplicationTimerCall } from './timers.ts';
 import type { TimerDrivenWriteTracker } from './timing.ts';
 import { type CallSpan, type IdleTransaction, idleTransactionsOf } from './transactions.ts';
@@ -46,6 +46,8 @@ export class ExplorationTrial {
   readonly ambiguous: FaultPoint[] = [];
   readonly calls: SimulatedCall[] = [];
   readonly replies: Promise<CallReply>[] = [];
+  /** In the order of `calls`. */
+  readonly responseTimings: ResponseTiming[] = [];
   readonly locks: AdvisoryLockTracker;
   intended: VisitedFaultPoint | undefined;
   struck: VisitedFaultPoint | undefined;
@@ -134,6 +136,7 @@ export class ExplorationTrial {
     const reply = Promise.race([sending, this.sleep(limits.callMsMax).then(() => ({ status: 0 }))]);
     // A call that takes this long may be waiting for a slow timer.
     void this.sleep(limits.idleMs).then(() => this.run.applicationTimers.runDuring(reply));
+    const index = this.calls.length;
     this.calls.push(call);
     this.replies.push(reply);
 
@@ -141,7 +144,10 @@ export class ExplorationTrial {
     this.#inFlight.push(call);
     const sentMs = this.run.world.nowMs;
     void reply.then(() => {
-      this.#spans.push({ call, sentMs, respondedMs: this.run.world.nowMs });
+      const respondedMs = this.run.world.nowMs;
+      const isDuringHold = this.#holding !== undefined;
+      this.responseTimings[index] = { durationMs: respondedMs - sentMs, isDuringHold };
+      this.#spans.push({ call, sentMs, respondedMs });
       this.#inFlight.splice(this.#inFlight.indexOf(call), 1);
     });
     return reply;

@@ -56,3 +56,21 @@ it.each(Object.keys(connections).slice(1))('passes requests that wait for %s', a
 
   expect(failures).toEqual([]);
 });
+
+it('passes a request that uses another connection before it gives up waiting', async () => {
+  const waitsLate = program('a pool of one that gives up quickly', requests);
+  const readsFirst = "'POST /tags', async () => (await reader.query('SELECT FROM tags')) &&";
+  waitsLate.routes = `const reader = new pool.constructor({ ...pool.options });
+    ${waitsLate.routes.replace("'POST /tags', () =>", readsFirst)}`;
+  const { failures } = await exploreProgram(waitsLate, { faults: [] });
+
+  expect(failures).toEqual([]);
+});
+
+it('finds the rollback of a request that queues on the shared connection and responds 500', async () => {
+  const refusesWith500 = program('one client', [['POST /teams']]);
+  refusesWith500.routes = refusesWith500.routes.replace('return 409', 'return 500');
+  const { failures } = await exploreProgram(refusesWith500, { faults: [] });
+
+  expect(failures).toContainEqual(expect.objectContaining({ check: 'race', needsOneProcess: true }));
+});
