@@ -1,3 +1,4 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
 import type { Address, Connection, ConnectionHandlers } from '../../../foundation/host/index.ts';
@@ -40,8 +41,17 @@ export interface LinkRpcServerOptions extends ProtocolServerContext {
   readonly clusterKey: string | undefined;
 }
 
+/** An endpoint whose path has been split once, and not for each call. */
+interface LinkEndpoint extends Endpoint {
+  readonly segments: readonly string[];
+  readonly hasParameters: boolean;
+}
+
+interface LinkRequest extends EndpointRequest {
+  onLinkDown?: (listener: () => void) => void;
+}
+
 const empty = {};
-const typedHeaders = { accept: envelopeType };
 
 /**
  * Serves calls over links (persistent binary connections), whose handshake has already checked the
@@ -55,7 +65,7 @@ export class LinkRpcServer {
   /** Whether the port gives plain links to another protocol. */
   needsPreface = false;
   readonly #options: LinkRpcServerOptions;
-  readonly #routes = new Map<string, Endpoint>();
+  readonly #routes = new Map<string, LinkEndpoint>();
   /**
    * Links are kept separately for each calling service, so that one caller cannot displace another's link.
    */
@@ -82,7 +92,11 @@ export class LinkRpcServer {
     if (takesForwarded) this.#forwarded = new GatewayLinkRequestServer(endpoints, serving);
 
     for (const endpoint of endpoints) {
-      if (!endpoint.needsHttp) this.#routes.set(`${endpoint.method} ${endpoint.path}`, guarded(endpoint));
+      const { method, path, needsHttp } = endpoint;
+      if (needsHttp) continue;
+
+      const parts = { segments: path.split('/'), hasParameters: path.includes(':') };
+      this.#routes.set(`${method} ${path}`, { ...guarded(endpoint), ...parts });
     }
   }
 
@@ -192,39 +206,39 @@ export class LinkRpcServer {
     const call = new ServedLinkCall({ link, reply, served, state, delivery: this.#delivery });
     // A handler that never ends must not count as in flight forever.
     call.endAfter(host.clock, (Number(timeoutMs) || 0) + limits.abandonedKeptMs);
-    call.serve(endpoint, endpoint.isUntyped ? this.#untyped(request, target, call) : request);
+    if (endpoint.isUntyped) request.onLinkDown = (listener) => call.onLinkDown(listener);
+    call.serve(endpoint, request);
     return true;
   }
 
-  #untyped(request: EndpointRequest, url: string, call: ServedLinkCall): EndpointRequest {
-    const { accept: _, ...carried } = request.headers;
-    const headers = { ...carried, ...keyHeaders(this.#options.clusterKey) };
-    return { ...request, url, headers, onLinkDown: (listener) => call.onLinkDown(listener) };
-  }
-
-  #parse(
-    { path: template }: Endpoint,
-    lines: LinkRequestFields,
-    socket: object,
-  ): EndpointRequest | undefined {
-    const [, target, , , , , user, json, key] = lines;
+  #parse(endpoint: LinkEndpoint, lines: LinkRequestFields, socket: object): LinkRequest | undefined {
+    const [, url, , , , , user, json, key] = lines;
     if (prototypeKeyPattern.test(json)) return undefined;
-    const headers = {
-      ...typedHeaders,
-      ...(user !== '' && { [userHeader]: user, ...keyHeaders(this.#options.clusterKey) }),
-      ...(key !== undefined && { 'idempotency-key': key }),
-    };
+
+    const headers = this.#headersOf(endpoint, user, key);
     try {
       const body: unknown = json === '' ? undefined : JSON.parse(json);
-      if (target === template && !template.includes(':'))
-        return { params: empty, query: empty, headers, body, socket };
-      const [path = ''] = target.split('?', 1);
-      const search = target.slice(path.length + 1);
-      const params = pathParametersOf(template.split('/'), path.split('/'));
-      return { params, query: parseQueryString(search), headers, body, socket };
+      const queryAt = url.indexOf('?');
+      const path = queryAt < 0 ? url : url.slice(0, queryAt);
+      const params = endpoint.hasParameters ? pathParametersOf(endpoint.segments, path.split('/')) : empty;
+      const query = queryAt < 0 ? empty : parseQueryString(url.slice(queryAt + 1));
+      return { url, params, query, headers, body, socket };
     } catch {
       return undefined;
     }
+  }
+
+  /** Returns the headers that the same call would have over HTTP. */
+  #headersOf(
+    { isUntyped }: Endpoint,
+    user: string,
+    idempotencyKey: string | undefined,
+  ): IncomingHttpHeaders {
+    const headers: IncomingHttpHeaders = isUntyped ? {} : { accept: envelopeType };
+    if (isUntyped || user !== '') Object.assign(headers, keyHeaders(this.#options.clusterKey));
+    if (user !== '') headers[userHeader] = user;
+    if (idempotencyKey !== undefined) headers['idempotency-key'] = idempotencyKey;
+    return headers;
   }
 }
 

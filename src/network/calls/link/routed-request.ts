@@ -27,6 +27,7 @@ export function linkOptionsOfRoutedRequest(options: RequestOptions): LinkRequest
 
 /** On a link the route alone selects the handler, so a path that is not the route's must use HTTP. */
 function matchesRoute(target: string, route: string): boolean {
+  if (target === route) return true;
   if (!plainTarget.test(target)) return false;
 
   const [path = ''] = target.split('?', 1);
