@@ -35,6 +35,7 @@ const metricsToken = randomUUID();
 const serveEnv = { HOLDFAST_METRICS_TOKEN: metricsToken };
 
 const plain = 'one transaction';
+const onSqlite = 'serve on SQLite';
 const withQueue = 'graphile-worker';
 
 const starters: Readonly<Record<string, (place: ShopStorageConfig) => Promise<RunningShop>>> = {
@@ -42,7 +43,7 @@ const starters: Readonly<Record<string, (place: ShopStorageConfig) => Promise<Ru
   [withQueue]: (place) => startComparisonShop(place, 'graphile-worker'),
   DBOS: (place) => startComparisonShop(place, 'dbos'),
   serve: (place) => startShopInOneProcess(place, serveEnv),
-  'serve on SQLite': (place) => startShopInOneProcess({ ...place, postgres: undefined }, serveEnv),
+  [onSqlite]: (place) => startShopInOneProcess({ ...place, postgres: undefined }, serveEnv),
   ...(released && { 'serve of BASELINE': (place) => startShopInOneProcess(place, serveEnv, released) }),
   up: startShopUnderSupervisor,
 };
@@ -76,7 +77,7 @@ export async function benchShop(): Promise<void> {
 
   for (const shop of shops.values()) await shop.customers.order(warmUpOrders);
   const samples = await runBenchmarkRounds([...shops.keys()], rounds, (name) =>
-    measureShopOrderThroughput(shopOf(name), ordersPerRound, postgres),
+    measureShopOrderThroughput(shopOf(name), ordersPerRound, name === onSqlite ? undefined : postgres),
   );
 
   const peakPerS = median(must(samples.get('serve'), 'samples').map(({ perS }) => perS));

@@ -11,10 +11,10 @@ import { runJob, type ToystoreJob, type ToystoreJobSample } from './jobs.ts';
 import { orderWrkScriptPath } from './orders.ts';
 import { startToystore } from './store.ts';
 
-const roundCount = 7;
-const runSeconds = 2;
+const roundCount = 11;
+const runSeconds = 1;
 const warmUpSeconds = 5;
-const failoverCount = 15;
+const failoverCount = 20;
 
 const missScriptPath = path.join(import.meta.dirname, 'misses.lua');
 const jobs: readonly ToystoreJob[] = [
@@ -28,7 +28,8 @@ type Stores = ReadonlyMap<string, ToystoreUnderTest>;
 
 const method = [
   '`BASELINE=<checkout> npm run bench -- toystore-release`. A whole store of each checkout runs from its',
-  'sources, with a cache of one toy. wrk loads one store at a time, on loopback.',
+  'sources, with a cache of one toy. Orders, misses and failovers each get new stores.',
+  'wrk loads one store at a time, on loopback.',
   `Medians of ${roundCount} alternating rounds of ${runSeconds} s, after ${warmUpSeconds} s to warm up.`,
   'Ratios are within a round. CPU is that of all five processes.',
   `Failover is the time from \`kill -9\` of the leader to the next order,`,
@@ -41,30 +42,43 @@ export async function benchToystoreAgainstRelease(): Promise<void> {
   if (baseline === undefined) return;
   requireProgram('wrk', 'wrk');
 
-  await using cleanUp = new AsyncDisposableStack();
-  const folder = createBenchDataFolder();
-  const stores = new Map<string, ToystoreUnderTest>();
-  for (const [name, root] of Object.entries({ now: '', baseline: baseline.root })) {
-    const store = await startToystore(folder, { CACHE_SIZE: '1', HOLDFAST_BUILD: 'off' }, root);
-    stores.set(
-      name,
-      cleanUp.adopt(store, (each) => each.stop()),
-    );
-  }
-
   const { version } = baseline;
   const figures = ['CPU us', 'p50 ms', 'p99 ms'].flatMap((figure) => [figure, `in ${version}`]);
   const lines = [
     `| job | clients | CPU / ${version} | ${figures.join(' | ')} |`,
     `|---|${'---:|'.repeat(8)}`,
   ];
-  for (const job of jobs) lines.push(await compareJob(job, stores));
+  for (const sameRequests of Map.groupBy(jobs, ({ name }) => name).values()) {
+    await withStores(baseline.root, async (stores) => {
+      for (const job of sameRequests) lines.push(await compareJob(job, stores));
+    });
+  }
+  const failoverLines = await withStores(baseline.root, (stores) => compareFailover(stores, version));
 
   writeBenchmarkReport('toystore-release', [
     { title: 'Requests', lines },
-    { title: 'Failover', lines: await compareFailover(stores, version) },
+    { title: 'Failover', lines: failoverLines },
     { title: 'Method', lines: method },
   ]);
+}
+
+/** Runs a new store of each checkout for as long as `use` runs. */
+async function withStores<Result>(
+  baselineRoot: string,
+  use: (stores: Stores) => Promise<Result>,
+): Promise<Result> {
+  await using cleanUp = new AsyncDisposableStack();
+  const folder = createBenchDataFolder();
+
+  const stores = new Map<string, ToystoreUnderTest>();
+  for (const [name, root] of Object.entries({ now: '', baseline: baselineRoot })) {
+    const store = await startToystore(folder, { CACHE_SIZE: '1', HOLDFAST_BUILD: 'off' }, root);
+    stores.set(
+      name,
+      cleanUp.adopt(store, (each) => each.stop()),
+    );
+  }
+  return await use(stores);
 }
 
 async function compareJob(job: ToystoreJob, stores: Stores): Promise<string> {
