@@ -83,6 +83,9 @@ describe.each(Object.entries(harmsBySystem))('%s', (name, harms) => {
       page.close();
     }
 
+    // The console ends a closed page's delay only after its next frame, and a delay blocks step 1.
+    if (name === 'echo')
+      await expect.poll(() => system.checkout.holdfast('echo', 'delay')).not.toMatch(/\b3 s/);
     await expectGreenSteps(await openPage(lesson), step);
   });
 });
