@@ -123,7 +123,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
   {
     name: 'jobs',
     args: '<what> [name...]',
-    summary: 'list jobs and schedules (ls), or show, retry, cancel, run or resume one',
+    summary: 'list jobs and schedules (ls); show, retry, cancel, run, resume',
     group: looking,
     yieldsToSystem: true,
     options: [['--json', 'for programs']],
