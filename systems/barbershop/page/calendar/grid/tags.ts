@@ -1,13 +1,16 @@
 import type { CSSProperties } from 'react';
 import { minutesOf, overlap, type Period, periodFrom } from '../../desk/periods.ts';
 
-/** A shorter entry has no room for a line of text. It is drawn this high, as a tag above its neighbours. */
+/** A shorter entry has no room for a line of text. It is drawn as a tag above its neighbours. */
 const entryMinutesMin = 10;
+/** A tag is as high as a pointer's target must be (WCAG 2.5.8), which covers this much of the grid. */
+const tagHeight = '1.5rem';
+const tagMinutes = 13;
 const singleTagLeftPercent = 55;
 const sharedTagsLeftPercent = 20;
 
 const isCoveredBy = (tag: Period, earlier: Period | undefined): boolean =>
-  earlier !== undefined && overlap(tag, periodFrom(earlier.starts_at, entryMinutesMin));
+  earlier !== undefined && overlap(tag, periodFrom(earlier.starts_at, tagMinutes));
 
 /** Places the short entries of a column. Those that would cover each other stand side by side. */
 export function placeTags(entries: readonly Period[]): Map<Period, CSSProperties> {
@@ -36,7 +39,7 @@ function placeSideBySide(tags: readonly Period[]): [Period, CSSProperties][] {
   const widthPercent = (100 - leftPercent) / lanes.length;
   return lanes.flatMap((lane, index) => {
     const left = `${leftPercent + index * widthPercent}%`;
-    const style = { left, width: `calc(${widthPercent}% - 4px)`, zIndex: 1 };
+    const style = { left, width: `calc(${widthPercent}% - 4px)`, minHeight: tagHeight, zIndex: 1 };
     return lane.map((tag): [Period, CSSProperties] => [tag, style]);
   });
 }
