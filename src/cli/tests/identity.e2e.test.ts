@@ -58,7 +58,7 @@ it('an operation refuses a service that it does not list, over HTTP and over a l
   expect(await attempt('mail', 'charge')).toMatch(/^permission_denied: .*refuses mail.*callers of charge/);
 });
 
-it('a route checks its caller over a link, whoever may use the protocol beside it', async () => {
+it('a route checks its caller over a link, regardless of allow.connections', async () => {
   await expect.poll(() => attempt('orders', 'ledger')).toEqual({ status: 200, isOverLink: true });
   await expect.poll(() => attempt('mail', 'ledger')).toEqual({ status: 403, isOverLink: true });
 });

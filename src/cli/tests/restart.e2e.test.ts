@@ -83,7 +83,8 @@ describe('a running project', () => {
   });
 
   it("says that a service's main file is missing", async () => {
-    const [main, renamed] = [join(folder.path, 'notes.ts'), join(folder.path, 'renamed.ts')];
+    const main = join(folder.path, 'notes.ts');
+    const renamed = join(folder.path, 'renamed.ts');
     renameSync(main, renamed);
     onTestFinished(() => renameSync(renamed, main));
 

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from '../../../../foundation/s
 import { readVersionVector, writeVersionVector } from '../../wire.ts';
 import type { VersionVector } from '../data/vector.ts';
 
-/** A journal entry that is no record. Its first byte is higher than that of every record. */
+/** A journal entry that is not a record. Its first byte is higher than that of every record. */
 export type JournalNote =
   | ({ readonly note: 'identity' } & ReplicaIdentity)
   | { readonly note: 'initial-members'; readonly addresses: readonly string[] }

@@ -6,7 +6,7 @@ import type { Peers } from '../peers/peers.ts';
 
 /**
  * Decides whether this replica is removed. Of a start, an addition and a removal of one address, the latest
- * counts. A peer that knows of a removal fences whoever is at that address, and says when it was removed.
+ * counts. A peer that knows of a removal fences any process at that address, and says when it was removed.
  * Only the replica there knows when it started, so it makes the comparison.
  */
 export class OwnRemoval {

@@ -17,7 +17,7 @@ export interface RecordSenderParts {
 }
 
 /**
- * Sends records to the peers that have pulled: first those that a peer lacks, whoever wrote them, and then
+ * Sends records to the peers that have pulled: first those that a peer lacks, from any writer, and then
  * each new record of this incarnation. A peer that the log cannot serve gets a snapshot instead.
  */
 export class RecordSender {

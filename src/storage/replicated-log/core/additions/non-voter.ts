@@ -12,7 +12,7 @@ interface Confirmation {
 }
 
 /**
- * All rules for a replica that stands or leads although it is no voter: a learner, or a leader that has
+ * All rules for a replica that stands or leads although it is not a voter: a learner, or a leader that has
  * removed itself. A voter is not affected by any of them.
  *
  * Rules 1 and 2 let such a replica stand, because its log may be the only one that can win. Rules 3 to 5 make
