@@ -8,6 +8,7 @@ describe.each([
   ['fe5d7865', false],
   ['85f8d503', true],
   ['a15ae080', true],
+  ['e7d612d7', true],
 ])('the event, job and child sagas that release %s left in flight', (release, passesParsed) => {
   it.each([
     ['SQLite', newSqlite],

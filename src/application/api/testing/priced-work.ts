@@ -1,4 +1,4 @@
-/** Releases fe5d7865, 85f8d503 and a15ae080 ran this service to write `priced-work-*.sql`. */
+/** Releases fe5d7865, 85f8d503, a15ae080 and e7d612d7 ran this service to write `priced-work-*.sql`. */
 import { z } from 'zod';
 import { defineEvent } from '../../events/index.ts';
 import { defineJob } from '../../jobs/index.ts';
