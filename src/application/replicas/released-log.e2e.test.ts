@@ -9,11 +9,6 @@ import { freePort } from '../service/testing/index.ts';
 import { replicaStatusPath } from './log-routes.ts';
 import { replicate } from './replicate.ts';
 
-// 0.7.0 wrote this log, with a low threshold for snapshots. Two replicas counted "ann" (with the key
-// "first"), and then "ann" and "bo" 100 times each. A third was added, and they counted "cy" (with the key
-// "last"). Never rewrite it.
-const archive = join(import.meta.dirname, 'testdata/0.7.0.tgz');
-
 const tally = {
   initial: { seen: new Set(), counts: new Map(), total: 0n },
   apply(state, name) {
@@ -30,12 +25,32 @@ const tally = {
   }),
 };
 
-async function startReplica(folder, port, ports) {
+const till = {
+  initial: { paid: 0, payers: new Set() },
+  apply(state, { pay, by }) {
+    if (pay === undefined) return 'x'.repeat(60_000);
+    state.payers.add(by);
+    state.paid += pay;
+    return state.paid;
+  },
+  query: ({ paid, payers }) => ({ paid, payers: [...payers] }),
+};
+
+/** Never rewrite these archives: each was written by the release that it is named after. */
+async function folderOfRelease(version) {
+  const folder = await mkdtemp(join(tmpdir(), 'holdfast-log-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const file = join(import.meta.dirname, `testdata/${version}.tgz`);
+  await extract({ file, cwd: folder, preserveOwner: false });
+  return folder;
+}
+
+async function startReplica(machine, folder, port, ports) {
   const replica = {};
   const definition = defineService({
     name: 'tally',
     async http(app, context) {
-      replica.state = await replicate(app, context, tally);
+      replica.state = await replicate(app, context, machine);
     },
   });
   const env = {
@@ -52,14 +67,16 @@ async function startReplica(folder, port, ports) {
   return { ...replica, status: async () => (await fetch(service.address + replicaStatusPath)).json() };
 }
 
+// The threshold for snapshots was low. Two replicas counted "ann" (with the key "first"), and then "ann" and
+// "bo" 100 times each. A third was added, and they counted "cy" (with the key "last").
 it('keeps the id, members, keys, Sets, Maps and bigints of a log of 0.7.0', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'holdfast-log-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await extract({ file: archive, cwd: folder, preserveOwner: false });
+  const folder = await folderOfRelease('0.7.0');
 
   // The configuration names a fourth replica, which the stored members lack.
   const ports = [await freePort(), await freePort(), await freePort(), await freePort()];
-  const replicas = await Promise.all(ports.slice(0, 3).map((port) => startReplica(folder, port, ports)));
+  const replicas = await Promise.all(
+    ports.slice(0, 3).map((port) => startReplica(tally, folder, port, ports)),
+  );
   for (const { status } of replicas) {
     await expect.poll(status).toMatchObject({
       logId: 'c8926039cdc8',
@@ -78,4 +95,19 @@ it('keeps the id, members, keys, Sets, Maps and bigints of a log of 0.7.0', asyn
     total: 203,
     note: { $type: 'Set', value: 'not a set' },
   });
+});
+
+// Ann paid 1 (with the key "twice"), and after 200 large results Bo paid 10 ("in-snapshot"). A JSON snapshot
+// followed. Then 100 more large results pushed out "twice", so that its repeat was applied again, and Cy paid
+// 100 ("last").
+it('replays a log of 0.10.0 as that release ran it, with a key that it had dropped', async () => {
+  const folder = await folderOfRelease('0.10.0');
+  const ports = [await freePort(), await freePort(), await freePort()];
+  const [{ state }] = await Promise.all(ports.map((port) => startReplica(till, folder, port, ports)));
+
+  await expect.poll(() => state.read()).toEqual({ paid: 112, payers: ['ann', 'bo', 'cy'] });
+  expect(await state.propose({ pay: 10, by: 'bo' }, { key: 'in-snapshot' })).toBe(11);
+  expect(await state.propose({ pay: 1, by: 'ann' }, { key: 'twice' })).toBe(12);
+  expect(await state.propose({ pay: 100, by: 'cy' }, { key: 'last' })).toBe(112);
+  expect(await state.propose({ pay: 1_000, by: 'di' })).toBe(1_112);
 });
