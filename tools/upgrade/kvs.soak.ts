@@ -1,19 +1,14 @@
-// Upgrades kvs from earlier releases one replica at a time under load, and takes it back.
+// Upgrades kvs from 0.10.0 one replica at a time under load, and takes it back.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  fetchClusterView,
-  getKeyValue,
-  KvsTestCluster,
-  putKeyValue,
-  responseCausalMetadataOf,
-} from '../../systems/kvs/testing/cluster.ts';
+import { KvsTestCluster, responseCausalMetadataOf } from '../../systems/kvs/testing/cluster.ts';
 import { installRelease } from './testing/installation.ts';
 
 const stepMs = 60_000;
-const commits = { '0.8.0': '30100ca4', '0.9.0': 'a052cae3' };
+/** The commit of 0.10.0. */
+const releaseCommit = 'e7d612d7';
 
 /** Clients that write each key once, and delete every third one at another replica. */
 class Load {
@@ -78,15 +73,13 @@ async function wrongKeysAt(replica, expected) {
 }
 
 it.each([
-  ['on disks', '0.9.0', {}, 1],
-  ['in memory', '0.9.0', { DATA_DIR: ':memory:' }, 2],
-  ['on disks', '0.8.0', {}, 1],
-  ['in memory', '0.8.0', { DATA_DIR: ':memory:' }, 2],
+  ['on disks', {}, 1],
+  ['in memory', { DATA_DIR: ':memory:' }, 2],
 ])(
-  'keeps every write and delete %s, from %s to this release and back',
+  'keeps every write and delete %s, from 0.10.0 to this release and back',
   { timeout: 600_000 },
-  async (_, release, env, copies) => {
-    const { root, upgrade, goBack } = installRelease(commits[release], 'systems/kvs');
+  async (_, env, copies) => {
+    const { root, upgrade, goBack } = installRelease(releaseCommit, 'systems/kvs');
     const cluster = await KvsTestCluster.start(3, { HOLDFAST_BUILD: 'off', ...env }, root);
     onTestFinished(() => cluster.stop());
     const load = new Load(cluster, copies);
@@ -113,31 +106,3 @@ it.each([
     }
   },
 );
-
-it('keeps a replica out that 0.9.0 has removed, until it is upgraded too', {
-  timeout: 600_000,
-}, async () => {
-  const { root, upgrade } = installRelease(commits['0.9.0'], 'systems/kvs');
-  const cluster = await KvsTestCluster.start(3, { HOLDFAST_BUILD: 'off' }, root);
-  onTestFinished(() => cluster.stop());
-  const [first, second, removed] = cluster.replicas;
-  await first.ask('DELETE', '/view', { 'socket-address': removed.address });
-  await removed.line(/status=fenced/);
-  await putKeyValue(removed, 'outside', 1);
-
-  upgrade();
-  for (const member of [first, second]) {
-    await member.stop();
-    await member.start();
-    await member.line(new RegExp(`peer up peer=${removed.address} `));
-  }
-  // Longer than a join request takes to be repeated.
-  await sleep(5_000);
-  for (const member of [first, second])
-    expect(await fetchClusterView(member)).not.toContain(removed.address);
-
-  await removed.stop();
-  await removed.start();
-  await cluster.whole();
-  await expect.poll(async () => (await getKeyValue(first, 'outside')).status).toBe(200);
-});

@@ -3,7 +3,6 @@ import * as messages from './messages.ts';
 import { parseRecordIdShorthand, parseVersionVector, testNodeIdFromHexDigit } from './testing/records.ts';
 
 const joinAfterAddition = {
-  epoch: 0,
   node: testNodeIdFromHexDigit('c'),
   addedBy: { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('a'), sequence: 5 },
 };
@@ -19,13 +18,8 @@ const greeting = {
   applied: parseVersionVector('a5 b300'),
 };
 const setBy = { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('b'), sequence: 4 };
-const verdict = {
-  verdict: 'rejoin',
-  listed: true,
-  presenceBy: setBy,
-  bindingBy: undefined,
-  forgotten: parseRecordIdShorthand('a300'),
-} as const;
+const setByHex = '0102ac02106262626262626262626262626262626204';
+const verdict = { verdict: 'rejoin', presenceBy: setBy } as const;
 const records = {
   epoch: 3,
   wantsAck: true,
@@ -41,13 +35,7 @@ const golden = [
     messages.decodeGreeting,
     '01000772313a38303930111111111111111102aaaaaaaaaaaaaaaa02aaaaaaaaaaaaaaaa05bbbbbbbbbbbbbbbbac02',
   ],
-  [
-    'verdict',
-    verdict,
-    messages.encodeVerdict(verdict),
-    messages.decodeVerdict,
-    '01010102ac02106262626262626262626262626262626204' + '00' + '01aaaaaaaaaaaaaaaaac02',
-  ],
+  ['verdict', verdict, messages.encodeVerdict(verdict), messages.decodeVerdict, `0100${setByHex}0000`],
   [
     'pull',
     { epoch: 3, accepted: parseVersionVector('a5') },
@@ -65,10 +53,10 @@ const golden = [
   ],
   [
     'join',
-    { epoch: 2, node: testNodeIdFromHexDigit('c') },
-    messages.encodeJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
+    { node: testNodeIdFromHexDigit('c') },
+    messages.encodeJoinRequest({ node: testNodeIdFromHexDigit('c') }),
     messages.decodeJoinRequest,
-    '02cccccccccccccccc',
+    '00cccccccccccccccc',
   ],
   [
     'join of a replica that was added again',
@@ -110,25 +98,28 @@ describe('messages between replicas', () => {
     expect(messages.decodeGreeting(bytes.subarray(0, 1))).toBeUndefined();
   });
 
-  it('messages round-trip every verdict', () => {
-    for (const word of ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const) {
-      const each = {
-        verdict: word,
-        listed: false,
-        presenceBy: undefined,
-        bindingBy: setBy,
-        forgotten: undefined,
-      };
-      expect(messages.decodeVerdict(messages.encodeVerdict(each))).toEqual(each);
-    }
+  it.each([
+    ['open', '00'],
+    ['rejoin', '01'],
+    ['fenced', '03'],
+    ['foreign', '04'],
+  ])('messages keep the number of the verdict %s', (word, number) => {
+    const bytes = messages.encodeVerdict({ verdict: word });
+
+    expect(hex(bytes)).toBe(`${number}00000000`);
+    expect(messages.decodeVerdict(bytes)).toEqual({ verdict: word });
+  });
+
+  it('messages decode a verdict of 0.10.0, which fills unused fields', () => {
+    expect(messages.decodeVerdict(Buffer.from(`0101${setByHex}${setByHex}00`, 'hex'))).toEqual(verdict);
   });
 
   it.each([
     ['a rank out of range', { ...setBy, rank: 3 }],
     ['a sequence out of range', { ...setBy, sequence: 2 ** 48 + 1 }],
     ['an invalid origin', { ...setBy, origin: 'b' }],
-  ])('messages reject a verdict whose register version has %s', (_, bindingBy) => {
-    const bytes = messages.encodeVerdict({ ...verdict, bindingBy });
+  ])('messages reject a verdict whose register version has %s', (_, presenceBy) => {
+    const bytes = messages.encodeVerdict({ ...verdict, presenceBy });
     expect(() => messages.decodeVerdict(bytes)).toThrow('set by an invalid node');
   });
 });

@@ -10,7 +10,7 @@ export const replicaMessageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, 
 /** The only kind of stream, which carries a snapshot. */
 export const snapshotStreamKind = 1;
 
-/** What a replica says in the link's hello. 0.9.0 and earlier send an empty one, and read none. */
+/** What a replica says in the link's hello. */
 export interface ReplicaHello {
   /** The store's name, if it has one. */
   readonly name: string | undefined;
@@ -34,24 +34,13 @@ export interface Greeting {
  * - `rejoin`: it must first ask to be admitted.
  * - `fenced`: an operator has removed its address. It may ask if it has started or was added since.
  * - `foreign`: it belongs to another shard group or format version.
- * - `restored`, only from 0.8.0 and earlier: it must become a new node.
  */
-export type Verdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
+export type Verdict = 'open' | 'rejoin' | 'fenced' | 'foreign';
 
 export interface VerdictMessage {
   readonly verdict: Verdict;
-  /** Whether the sender knows the receiver's address as a member. */
-  readonly listed: boolean;
-  /**
-   * The versions of the latest writes that the sender knows for the receiver's address: to its membership,
-   * and to the node bound to it. Undefined if the sender has never heard of the address.
-   */
+  /** The latest change of the receiver's membership. Undefined if the sender has never heard of it. */
   readonly presenceBy: MemberVersion | undefined;
-  readonly bindingBy: MemberVersion | undefined;
-  /**
-   * If the peer's disk is an old copy, a record that it once reported as applied but lacked in its greeting.
-   */
-  readonly forgotten: RecordId | undefined;
 }
 
 /**
@@ -71,7 +60,12 @@ export interface Batch {
   readonly records: readonly Uint8Array[];
 }
 
-const verdicts = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
+/** The verdicts by their number in the wire format. Number 2 is not used. */
+const verdicts = ['open', 'rejoin', undefined, 'fenced', 'foreign'] as const;
+
+/** The value of a field that carries nothing. 0.10.0 rejects a message that leaves such a field out. */
+const unusedField = 0;
+
 const writer = new ByteWriter();
 
 export function encodeHello({ name = '', startStamp }: ReplicaHello): Uint8Array {
@@ -82,7 +76,6 @@ export function encodeHello({ name = '', startStamp }: ReplicaHello): Uint8Array
 
 /** Ignores what a later release may append. Throws `MalformedBytes`. */
 export function decodeHello(bytes: Uint8Array): ReplicaHello {
-  if (bytes.byteLength === 0) return { name: undefined, startStamp: 0 };
   const reader = new ByteReader(bytes);
   return { name: reader.text() || undefined, startStamp: reader.varint() };
 }
@@ -116,11 +109,10 @@ export function decodeGreeting(bytes: Uint8Array): Greeting | undefined {
 
 export function encodeVerdict(message: VerdictMessage): Uint8Array {
   writer.u8(verdicts.indexOf(message.verdict));
-  writer.u8(message.listed ? 1 : 0);
+  writer.u8(unusedField);
   writeMemberVersion(writer, message.presenceBy);
-  writeMemberVersion(writer, message.bindingBy);
-  writer.u8(message.forgotten === undefined ? 0 : 1);
-  if (message.forgotten !== undefined) writeRecordId(writer, message.forgotten);
+  writer.u8(unusedField);
+  writer.u8(unusedField);
   return writer.take();
 }
 
@@ -128,15 +120,14 @@ export function decodeVerdict(bytes: Uint8Array): VerdictMessage {
   const reader = new ByteReader(bytes);
   const verdict = verdicts[reader.u8()];
   if (verdict === undefined) throw new MalformedBytes('A verdict is unknown.');
-  const message = {
-    verdict,
-    listed: reader.u8() === 1,
-    presenceBy: readMemberVersion(reader),
-    bindingBy: readMemberVersion(reader),
-    forgotten: reader.u8() === 0 ? undefined : readRecordId(reader),
-  };
+
+  // Only `presenceBy` is used. 0.10.0 also fills the flag before it, and the member version after it.
+  reader.u8();
+  const presenceBy = readMemberVersion(reader);
+  readMemberVersion(reader);
+  reader.u8();
   reader.end();
-  return message;
+  return { verdict, presenceBy };
 }
 
 export function encodePull({ epoch, accepted }: Pull): Uint8Array {
@@ -171,7 +162,7 @@ export function decodeBatch(bytes: Uint8Array): Batch {
   return { epoch, wantsAck, records };
 }
 
-/** Acknowledges that all of the origin's records up to this one are durable at the sender. */
+/** Acknowledges that all of the incarnation's records up to this one are durable at the sender. */
 export function encodeAck(id: RecordId): Uint8Array {
   writeRecordId(writer, id);
   return writer.take();
@@ -184,7 +175,7 @@ export function decodeAck(bytes: Uint8Array): RecordId {
   return id;
 }
 
-/** Identifies the request that a snapshot responds to: a pull or a join of this epoch. */
+/** Identifies the request that a snapshot responds to: a pull of this epoch. */
 export interface SnapshotStreamHeader {
   readonly epoch: number;
   /** Whether the snapshot has the whole state, and not only what the receiver's vector lacks. */
@@ -205,20 +196,15 @@ export function decodeSnapshotStreamHeader(bytes: Uint8Array): SnapshotStreamHea
   return head;
 }
 
-/** The epoch of a join request that asks only for admission. The data is pulled afterwards. */
-export const joinWithoutSnapshot = 0;
-
-/** Requests the admission of a node at the sender's address. */
+/** Requests the admission of a node at the sender's address. The data is pulled afterwards. */
 export interface JoinRequest {
-  /** In 0.8.0 and earlier, the epoch in which the sender expects a snapshot. */
-  readonly epoch: number;
   readonly node: string;
   /** For a receiver that fences the sender: the start or the addition that has followed its removal. */
   readonly addedBy?: MemberVersion | undefined;
 }
 
-export function encodeJoinRequest({ epoch, node, addedBy }: JoinRequest): Uint8Array {
-  writer.varint(epoch);
+export function encodeJoinRequest({ node, addedBy }: JoinRequest): Uint8Array {
+  writer.varint(unusedField);
   writer.id(node);
   if (addedBy !== undefined) writeMemberVersion(writer, addedBy);
   return writer.take();
@@ -226,10 +212,11 @@ export function encodeJoinRequest({ epoch, node, addedBy }: JoinRequest): Uint8A
 
 export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const reader = new ByteReader(bytes);
-  const join = { epoch: reader.varint(), node: reader.id() };
+  reader.varint(); // An unused field.
+  const node = reader.id();
   const addedBy = reader.done ? undefined : readMemberVersion(reader);
   reader.end();
-  return { ...join, addedBy };
+  return { node, addedBy };
 }
 
 export function writeMemberVersion(to: ByteWriter, by: MemberVersion | undefined): void {

@@ -46,13 +46,16 @@ it('the name is not stored, so a replica joins once it has been given the right 
 });
 
 it.each(['', 'two words', 'x'.repeat(64)])('a store does not open with the name "%s"', (name) => {
-  expect(() => startWith({ r1: name })).toThrow("A store's name has 1 to 63 letters");
+  expect(() => startWith({ r1: name })).toThrow("A store's name has 1 to 63 letters, digits, dots,");
 });
 
-it('accepts the empty hello of 0.9.0 and a longer one of a later release, but no malformed one', () => {
+it('refuses the empty hello of 0.9.0, and names that release', () => {
+  expect(refusalOfHello('carts', new Uint8Array(0))).toMatch('0.9.0 or earlier');
+});
+
+it('accepts the longer hello of a later release, but no malformed one', () => {
   const hello = encodeHello({ name: 'carts', startStamp: 1 });
 
-  expect(refusalOfHello('carts', new Uint8Array(0))).toBeUndefined();
   expect(refusalOfHello('carts', Uint8Array.of(...hello, 7))).toBeUndefined();
   expect(refusalOfHello('carts', hello.subarray(0, 3))).toMatch('no replica of a causal store');
 });

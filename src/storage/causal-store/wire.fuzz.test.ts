@@ -42,7 +42,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
       'notes',
       (prng) =>
         encodeJournalNote({
-          note: prng.chance(0.5) ? 'legacy-join' : 'add-partial',
+          note: prng.chance(0.5) ? 'replacing-join' : 'add-partial',
           rejoins: { ...identity, stamp: 9, leaves: 'o:1' },
         }),
       decodeJournalNote,
@@ -69,10 +69,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
       () =>
         messages.encodeVerdict({
           verdict: 'rejoin',
-          listed: true,
           presenceBy: { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('b'), sequence: 4 },
-          bindingBy: undefined,
-          forgotten: undefined,
         }),
       messages.decodeVerdict,
     ],
@@ -98,7 +95,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     ],
     [
       'joins',
-      () => messages.encodeJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
+      () => messages.encodeJoinRequest({ node: testNodeIdFromHexDigit('c') }),
       messages.decodeJoinRequest,
     ],
     [

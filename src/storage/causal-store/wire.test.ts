@@ -92,11 +92,11 @@ const notes: readonly (readonly [JournalNote, string])[] = [
   [{ note: 'stage', chunk: Buffer.from([1, 2, 3]) }, '43010203'],
   [{ note: 'add-partial' }, '44'],
   [
-    { note: 'legacy-join', rejoins: { ...identity, stamp: 300, leaves: undefined } },
+    { note: 'replacing-join', rejoins: { ...identity, stamp: 300, leaves: undefined } },
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac0200',
   ],
   [
-    { note: 'legacy-join', rejoins: { ...identity, stamp: 300, leaves: 'o:1' } },
+    { note: 'replacing-join', rejoins: { ...identity, stamp: 300, leaves: 'o:1' } },
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac02036f3a31',
   ],
   [{ note: 'quarantine-kept', origin: testNodeIdFromHexDigit('a') }, '46aaaaaaaaaaaaaaaa'],

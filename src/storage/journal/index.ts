@@ -1,7 +1,5 @@
 export {
   AppendQueue,
-  /** @deprecated Use `AppendQueue`. */
-  AppendQueue as Appends,
   type AppendsOptions,
   type Refusing,
 } from './append-queue.ts';

@@ -70,7 +70,7 @@ describe('a peer that was not admitted', () => {
       'sends unrequested records',
       (rogue) => rogue.say(replicaMessageKinds.records, encodeTestReplicationBatch(1, [Buffer.alloc(9)])),
     ],
-    ['says the replica was restored', (rogue) => strange(rogue, 'restored')],
+    ['sends a verdict that does not exist', (rogue) => strange(rogue, 'unused')],
     ['says the replica was removed', (rogue) => strange(rogue, 'fenced')],
     ['says the replica must rejoin', (rogue) => strange(rogue, 'rejoin')],
     [
@@ -187,7 +187,7 @@ function origins(count: number): [string, number][] {
   return Array.from({ length: count }, () => [newId(), 1]);
 }
 
-function strange(rogue: RoguePeer, judgement: 'restored' | 'fenced' | 'rejoin'): void {
+function strange(rogue: RoguePeer, judgement: 'unused' | 'fenced' | 'rejoin'): void {
   rogue.greet();
   rogue.judge(judgement);
 }

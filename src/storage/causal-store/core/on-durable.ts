@@ -45,7 +45,6 @@ function onApplied(
     case 'member':
       if (isOwn) parts.viewChanges.onApplied(record);
       parts.handshakes.judgeAll();
-      if (isOwn) parts.admission.onApplied(record);
       break;
     case 'opening':
       parts.handshakes.judgeAll();

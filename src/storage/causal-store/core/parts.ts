@@ -77,12 +77,12 @@ export function createReplicaParts(options: ReplicaOptions, recovered?: Recovere
   const writes = new Writes({ ledger, effects, recordSender, quota, copies });
   const requests = new Requests({ ledger, effects, writes, causalWaitMs });
 
-  const ownIdentity = new OwnIdentity({ ledger, peers, effects, snapshotReceiver, claimSchedule, options });
+  const ownIdentity = new OwnIdentity({ ledger, effects, snapshotReceiver, claimSchedule, options });
   const ownRemoval = new OwnRemoval(ledger, peers);
   const firstCopy = new FirstCopy({ ledger, peers, snapshotReceiver, ownRemoval });
   const handshakes = new Handshakes({ ledger, peers, effects, firstCopy });
   const joining = new Joining({ ledger, peers, effects, ownRemoval });
-  const admission = new Admission({ ledger, effects, snapshotSender });
+  const admission = new Admission({ ledger, effects });
   const viewChanges = new ViewChanges({ ledger, peers, effects, ownRemoval, firstCopy });
 
   return {

@@ -196,7 +196,7 @@ describe('journal replay', () => {
 
     const again = replayed([
       ...lived.journal,
-      encodeJournalNote({ note: 'legacy-join', rejoins }),
+      encodeJournalNote({ note: 'replacing-join', rejoins }),
       later.bytes,
     ]);
 

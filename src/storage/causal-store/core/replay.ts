@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { QuarantinedWrites } from '../legacy/quarantine.ts';
-import { planReplicaRejoin } from '../legacy/rejoin.ts';
+import type { QuarantinedWrites } from '../replacing-joins/quarantine.ts';
+import { planReplicaRejoin } from '../replacing-joins/rejoin.ts';
 import { decodeCausalRecord } from '../wire.ts';
 import type { StoreRecord } from './data/record.ts';
 import { State } from './data/state.ts';
@@ -86,8 +86,8 @@ export class JournalReplay implements RecoveredState {
       case 'merge':
         this.#state = mergeWholeSnapshot(this.#state, this.#takeStaged(), note);
         break;
-      case 'legacy-join':
-        this.#legacyJoin(note.rejoins);
+      case 'replacing-join':
+        this.#replacingJoin(note.rejoins);
         break;
       case 'quarantine-kept':
         this.#quarantines = this.#quarantines.filter(({ origin }) => origin !== note.origin);
@@ -95,7 +95,7 @@ export class JournalReplay implements RecoveredState {
     }
   }
 
-  #legacyJoin(rejoins: RejoiningReplicaIdentity): void {
+  #replacingJoin(rejoins: RejoiningReplicaIdentity): void {
     if (this.#state.applied.has(rejoins.origin)) return;
 
     const was = must(this.#identity, 'an identity before a join');

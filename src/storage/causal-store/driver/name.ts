@@ -12,12 +12,16 @@ export function problemOfStoreName(name: string | undefined): string | undefined
   const { nameCharactersMax } = limits;
   if (name === undefined || (/^[\w.-]+$/.test(name) && name.length <= nameCharactersMax)) return undefined;
 
-  const rule = `1 to ${nameCharactersMax} letters, digits, ids, dashes and underscores`;
+  const rule = `1 to ${nameCharactersMax} letters, digits, dots, dashes and underscores`;
   return `A store's name has ${rule}, not "${name}".`;
 }
 
 /** Returns why the sender of a hello is refused, if it is. Both sides log this text. */
 export function refusalOfHello(name: string | undefined, hello: Uint8Array): string | undefined {
+  if (hello.byteLength === 0) {
+    return 'One of the two runs Holdfast 0.9.0 or earlier, or is no replica. Stop it, upgrade it, and start it.';
+  }
+
   try {
     return refusalOfName(name, decodeHello(hello).name);
   } catch (error) {

@@ -7,7 +7,7 @@ import type { IncomingSnapshot } from '../core/events.ts';
 import { SnapshotScan } from '../core/snapshots/scan.ts';
 import { emptyStagedSnapshot, stageSnapshotChunk } from '../core/snapshots/staged.ts';
 import { limits } from '../limits.ts';
-import { snapshotStreamKind } from '../messages.ts';
+import { encodeHello, snapshotStreamKind } from '../messages.ts';
 import { testWriteRecord } from '../testing/records.ts';
 import { PeerLinks, type PeerListener } from './peers.ts';
 
@@ -180,6 +180,7 @@ function streamTo(
     host: simulation.host('x'),
     address: 'x:1',
     session: 'x',
+    hello: () => encodeHello({ name: undefined, startStamp: 0 }),
     observe: () => {},
     listener: {
       up: (link) => {

@@ -53,6 +53,8 @@ export class RoguePeer {
       host: nodeHost({ faultsAllowed: false }),
       address,
       session: newId(),
+      // A store without a name, and no timestamp of a start.
+      hello: () => concatBytes(encodeText(''), varint(0)),
       ...(clusterKey === undefined ? {} : { clusterKey }),
       listener: {
         up: () => {
@@ -119,7 +121,7 @@ export class RoguePeer {
     this.judge('open');
     await until(async () => this.heard.has(replicaMessageKinds.verdict), 'the rogue is judged');
     const isOpen = async (): Promise<boolean> => this.heard.get(replicaMessageKinds.verdict)?.[0] === 0;
-    if (!(await isOpen())) this.say(replicaMessageKinds.join, concatBytes(varint(1), encodeId(this.node)));
+    if (!(await isOpen())) this.say(replicaMessageKinds.join, concatBytes(varint(0), encodeId(this.node)));
     await until(isOpen, 'the rogue is let in');
     this.greet();
     await until(async () => this.heard.has(replicaMessageKinds.pull), 'the rogue is asked for what it has');

@@ -18,7 +18,7 @@ export const recordKinds = {
   echo: 8,
 } as const;
 
-export const handshakeVerdicts = ['open', 'rejoin', 'restored', 'fenced', 'foreign'] as const;
+export const handshakeVerdicts = ['open', 'rejoin', 'unused', 'fenced', 'foreign'] as const;
 
 /** The largest number that the wire format can express. */
 export const wireNumberMax = Number.MAX_SAFE_INTEGER;

@@ -4,6 +4,7 @@ import { type VersionVector, versionVectorIncludesRecord } from './vector.ts';
 
 /** One run of a replica, as its opening describes it. */
 export interface Incarnation {
+  /** The incarnation's id. Each of its records names it as its origin. */
   readonly origin: string;
   readonly node: string;
   readonly start: number;
@@ -16,8 +17,8 @@ export interface ResubmittedRecordRange {
 }
 
 /**
- * Lets the record `by` substitute for records of another origin that may never arrive. A replica that has
- * `by` treats them as applied: those up to a sequence, or all if the origin was abandoned.
+ * Lets the record `by` substitute for records of another incarnation that may never arrive. A replica that has
+ * `by` treats them as applied: those up to a sequence, or all if the incarnation was abandoned.
  */
 interface StandIn extends ResubmittedRecordRange {
   readonly isAbandoned: boolean;
@@ -52,12 +53,12 @@ export class Nodes {
       this.#current.set(incarnation.node, incarnation);
   }
 
-  /** Marks an origin as abandoned: no request waits for its records any more. */
+  /** Abandons an incarnation: no request waits for its records any more. */
   abandon(origin: string, by: RecordId): void {
     this.#add(origin, { upTo: Number.POSITIVE_INFINITY, by, isAbandoned: true });
   }
 
-  /** Records that the origin, which may still continue, counts as applied up to the given sequence. */
+  /** Records that the incarnation, which may still continue, counts as applied up to the given sequence. */
   vouch(origin: string, vouch: ResubmittedRecordRange): void {
     this.#add(origin, { ...vouch, isAbandoned: false });
   }
@@ -119,11 +120,6 @@ export class Nodes {
 
   get incarnations(): Iterable<Incarnation> {
     return this.#incarnations.values();
-  }
-
-  /** @deprecated Use `incarnations`. */
-  get lives(): Iterable<Incarnation> {
-    return this.incarnations;
   }
 
   get vouched(): Iterable<readonly [string, ResubmittedRecordRange]> {

@@ -80,11 +80,6 @@ export class Ledger {
     return this.#delivery;
   }
 
-  /** @deprecated Use `delivery`. */
-  get intake(): CausalDelivery {
-    return this.#delivery;
-  }
-
   /** Undefined before the first start of a new disk. */
   get identity(): ReplicaIdentity | undefined {
     return this.#identity;
@@ -109,11 +104,6 @@ export class Ledger {
     return this.#isInstalling;
   }
 
-  /** @deprecated Use `isInstalling`. */
-  get isPublishing(): boolean {
-    return this.#isInstalling;
-  }
-
   get takesRecords(): boolean {
     return this.#diskRefusal === undefined && !this.#isInstalling;
   }
@@ -128,7 +118,7 @@ export class Ledger {
     return { group: this.group, origin: this.own.origin, sequence: this.ownSequence + 1, stamp };
   }
 
-  /** Appends a record of this incarnation. */
+  /** Appends a record of this incarnation. It is sent to the peers from `delivery` (record-sender.ts). */
   write(record: StoreRecord): void {
     assert(!this.#isInstalling, 'nothing is written during an installation');
     const encoded = { record, bytes: encodeCausalRecord(record) };

@@ -10,7 +10,7 @@ export type JournalNote =
   | { readonly note: 'stage'; readonly chunk: Uint8Array }
   | InstallNote
   /** A join of 0.8.0 or earlier, which replaced the state with the staged snapshot. */
-  | { readonly note: 'legacy-join'; readonly rejoins: RejoiningReplicaIdentity }
+  | { readonly note: 'replacing-join'; readonly rejoins: RejoiningReplicaIdentity }
   /** The writes that such a join had quarantined have been saved to their file. */
   | { readonly note: 'quarantine-kept'; readonly origin: string };
 
@@ -52,7 +52,7 @@ const kinds = {
   stageBegins: 66,
   stage: 67,
   addPartial: 68,
-  legacyJoin: 69,
+  replacingJoin: 69,
   quarantineKept: 70,
   merge: 71,
 } as const;
@@ -83,8 +83,8 @@ export function encodeJournalNote(note: JournalNote): Uint8Array {
     case 'add-partial':
       writer.u8(kinds.addPartial);
       break;
-    case 'legacy-join':
-      writer.u8(kinds.legacyJoin);
+    case 'replacing-join':
+      writer.u8(kinds.replacingJoin);
       writeIdentity(note.rejoins);
       writer.varint(note.rejoins.stamp);
       writer.text(note.rejoins.leaves ?? '');
@@ -126,8 +126,8 @@ function readNote(reader: ByteReader, bytes: Uint8Array): JournalNote {
       return { note: 'stage', chunk: bytes.subarray(1) };
     case kinds.addPartial:
       return { note: 'add-partial' };
-    case kinds.legacyJoin:
-      return { note: 'legacy-join', rejoins: readRejoining(reader) };
+    case kinds.replacingJoin:
+      return { note: 'replacing-join', rejoins: readRejoining(reader) };
     case kinds.merge:
       return { note: 'merge', ...readMergeBasis(reader) };
     case kinds.quarantineKept:

@@ -1,12 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../../limits.ts';
-import {
-  decodeJoinRequest,
-  encodeGreeting,
-  encodeJoinRequest,
-  encodeVerdict,
-  replicaMessageKinds,
-} from '../../messages.ts';
+import { encodeGreeting, encodeJoinRequest, encodeVerdict, replicaMessageKinds } from '../../messages.ts';
 import { ManuallySteppedReplicaNetwork } from '../../testing/core-network.ts';
 import { testNodeIdFromHexDigit } from '../../testing/records.ts';
 
@@ -20,7 +14,7 @@ function linkedTo(others) {
 }
 
 function judge(network, from, verdict) {
-  const payload = encodeVerdict({ verdict, listed: true });
+  const payload = encodeVerdict({ verdict });
   network.do(here, { type: 'message', from, kind: replicaMessageKinds.verdict, payload });
 }
 
@@ -51,55 +45,15 @@ it('a replica asks every peer that does not know it, and repeats that until it i
   expect(asked.map(({ to }) => to)).toEqual([...others, 'b:1', 'd:1']);
 });
 
-it('a join request has no field that 0.8.0 rejects, unless the peer reports a removal', () => {
-  const network = linkedTo([there]);
-
-  judge(network, there, 'rejoin');
-
-  const [request] = network.messages.filter(({ kind }) => kind === replicaMessageKinds.join);
-  expect(decodeJoinRequest(request.payload).addedBy).toBeUndefined();
-});
-
-it('a replica continues as a new node when a peer of 0.8.0 says that its disk was restored', () => {
-  const network = linkedTo([there]);
-  const before = network.replica(here).ledger.own;
-
-  judge(network, there, 'restored');
-  network.settle();
-
-  expect(network.replica(here).ledger.own.node).not.toBe(before.node);
-  expect(network.replica(there).parts.peers.get(here).isOpen).toBe(true);
-});
-
-it('a replica keeps its node when a stranger says that its disk was restored', () => {
-  const network = linkedTo([there]);
-  const before = network.replica(here).ledger.own;
-  network.do(here, { type: 'peer-up', address: 'c:1', startStamp: 0 });
-
-  judge(network, 'c:1', 'restored');
-  network.sync(here);
-
-  expect(network.replica(here).ledger.own).toEqual(before);
-});
-
 it('a replica does not admit a member again', () => {
   const network = linkedTo([there]);
   const { ledger } = network.replica(here);
   const before = ledger.ownSequence;
 
-  const payload = encodeJoinRequest({ epoch: 1, node: testNodeIdFromHexDigit('c') });
+  const payload = encodeJoinRequest({ node: testNodeIdFromHexDigit('c') });
   network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.join, payload });
 
   expect(ledger.ownSequence).toBe(before);
-});
-
-it('a replica admits no joiner of 0.8.0 while it is already sending two snapshots', () => {
-  const network = new ManuallySteppedReplicaNetwork([here]);
-  expect(joinedBy(network, 'c:1')).toBe(true);
-  network.sync(here);
-  expect(joinedBy(network, 'd:1')).toBe(true);
-  network.sync(here);
-  expect(joinedBy(network, 'e:1')).toBe(false);
 });
 
 /** Sends a join request from an unknown node and returns whether it was admitted. */
@@ -120,7 +74,7 @@ function joinedBy(network: ManuallySteppedReplicaNetwork, stranger: string): boo
     type: 'message',
     from: stranger,
     kind: join,
-    payload: encodeJoinRequest({ epoch: 1, node }),
+    payload: encodeJoinRequest({ node }),
   });
   return ledger.ownSequence > before;
 }
@@ -166,7 +120,7 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   expect(peer()?.handshake.verdictSent).toBe('rejoin');
   // The operator's removal is not yet durable when the join request arrives.
   network.do(here, { ...removes, change: { id: 3, address: there, present: false } });
-  const payload = encodeJoinRequest({ epoch: 1, node: testNodeIdFromHexDigit('c') });
+  const payload = encodeJoinRequest({ node: testNodeIdFromHexDigit('c') });
   network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.join, payload });
   network.sync(here);
   expect(network.replica(here).view(network.nowMs)).toEqual([here]);

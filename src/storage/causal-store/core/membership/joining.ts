@@ -1,11 +1,6 @@
 import { must } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
-import {
-  encodeJoinRequest,
-  joinWithoutSnapshot,
-  replicaMessageKinds,
-  type VerdictMessage,
-} from '../../messages.ts';
+import { encodeJoinRequest, replicaMessageKinds, type VerdictMessage } from '../../messages.ts';
 import type { Ledger } from '../durable/ledger.ts';
 import type { Effects } from '../effects.ts';
 import type { Peer } from '../peers/peer.ts';
@@ -63,9 +58,9 @@ export class Joining {
     // A replica that has agreed on nothing with anyone takes a whole snapshot, which brings the members.
     if (ledger.state.claims.stable.size === 0) receiving.askForWhole();
 
-    // Only a peer that knows of a removal needs the field, and one of 0.8.0 disconnects on it.
+    // Only a peer that knows of a removal needs the field.
     const addedBy = verdict === 'fenced' ? ownRemoval.addedBy : undefined;
-    const request = { epoch: joinWithoutSnapshot, node: ledger.own.node, addedBy };
+    const request = { node: ledger.own.node, addedBy };
     handshake.sendJoin(nowMs);
     effects.report({ type: 'rejoining', through: address, because: verdict });
     effects.send(address, replicaMessageKinds.join, encodeJoinRequest(request));

@@ -3,14 +3,11 @@ import type { Ledger } from '../durable/ledger.ts';
 import type { Effects } from '../effects.ts';
 import type { Time } from '../events.ts';
 import type { ReplicaOptions } from '../options.ts';
-import type { Peer } from '../peers/peer.ts';
-import type { Peers } from '../peers/peers.ts';
 import type { ClaimSchedule } from '../replication/claim-schedule.ts';
 import type { SnapshotReceiver } from '../snapshots/snapshot-receiver.ts';
 
 export interface OwnIdentityParts {
   readonly ledger: Ledger;
-  readonly peers: Peers;
   readonly effects: Effects;
   readonly snapshotReceiver: SnapshotReceiver;
   readonly claimSchedule: ClaimSchedule;
@@ -47,9 +44,9 @@ export class OwnIdentity {
     const { ledger, claimSchedule, effects } = this.#parts;
     const { node, start, origin, address } = ledger.own;
     const dependencies = versionVectorToRecordIds(ledger.state.applied);
-    const legacyFields = { leaves: undefined, abandons: [], vouches: [], handsIn: 0 };
+    const replacingJoinFields = { leaves: undefined, abandons: [], vouches: [], handsIn: 0 };
     const head = ledger.nextHead(wallMs);
-    ledger.write({ ...head, kind: 'opening', dependencies, node, start, address, ...legacyFields });
+    ledger.write({ ...head, kind: 'opening', dependencies, node, start, address, ...replacingJoinFields });
 
     claimSchedule.onOpening(nowMs);
     effects.report({ type: 'started', node, start, origin });
@@ -57,23 +54,18 @@ export class OwnIdentity {
 
   /**
    * Only the claims of a node's highest incarnation count. If that is another one, this disk is a copy or was
-   * restored. A member of 0.8.0 or earlier can demand a renewal too.
+   * restored.
    */
   renewIfDue(): void {
-    const { ledger, peers, snapshotReceiver, options } = this.#parts;
+    const { ledger, snapshotReceiver, options } = this.#parts;
     if (!ledger.takesRecords || snapshotReceiver.isReceiving) return;
 
     const { node, origin, address } = ledger.own;
     const { applied, nodes } = ledger.state;
     const isOutranked = applied.has(origin) && nodes.current(node) !== origin;
-    if (!isOutranked && !peers.some(demandsRenewal)) return;
+    if (!isOutranked) return;
 
     const { newId } = options;
     ledger.renew({ node: newId(), start: 1, origin: newId(), address });
   }
-}
-
-function demandsRenewal({ connection, handshake }: Peer): boolean {
-  const isMember = connection.isUp && handshake.verdictSent === 'open';
-  return isMember && handshake.verdictReceived?.verdict === 'restored';
 }

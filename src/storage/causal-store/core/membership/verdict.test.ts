@@ -10,7 +10,7 @@ import {
 import { vacated } from '../data/members.ts';
 import type { StoreRecord } from '../data/record.ts';
 import { State } from '../data/state.ts';
-import { decideVerdict, verdictMessageFor } from './verdict.ts';
+import { decideVerdict } from './verdict.ts';
 
 const x = 'x:1';
 const y = 'y:1';
@@ -110,20 +110,4 @@ it('accepts a node at a new address only once it has been admitted there', () =>
 
   expect(judged(stateOf([elsewhere], [y]), moved)).toBe('rejoin');
   expect(judged(stateOf([elsewhere, admission('a', 1)], [y]), moved)).toBe('open');
-});
-
-it('gives peers of 0.8.0 the versions of the membership on which a verdict is based', () => {
-  const state = stateOf([opened, admission('a', 50)]);
-  const { presence, binding } = state.members.get(x);
-
-  expect(verdictMessageFor(state, x, 'open')).toEqual({
-    verdict: 'open',
-    listed: true,
-    presenceBy: presence.by,
-    bindingBy: binding.by,
-  });
-  expect(verdictMessageFor(state, 'nobody:1', 'rejoin')).toEqual({
-    verdict: 'rejoin',
-    listed: false,
-  });
 });

@@ -22,14 +22,7 @@ export function decideVerdict(
   return hasMemberNeverStarted(member) || member.binding.node === greeting.node ? 'open' : 'rejoin';
 }
 
-/** `presenceBy` tells a fenced replica when it was removed. Only 0.8.0 and earlier need the other fields. */
+/** `presenceBy` tells a fenced replica when it was removed. */
 export function verdictMessageFor({ members }: State, address: string, verdict: Verdict): VerdictMessage {
-  const member = members.get(address);
-  return {
-    verdict,
-    presenceBy: member?.presence.by,
-    bindingBy: member?.binding.by,
-    listed: members.has(address),
-    forgotten: undefined,
-  };
+  return { verdict, presenceBy: members.get(address)?.presence.by };
 }

@@ -23,8 +23,6 @@ export class SnapshotReceiver {
   readonly #parts: SnapshotReceiverParts;
   readonly #staging: SnapshotStaging;
   #incoming: IncomingSnapshot | undefined;
-  /** Whether the incoming snapshot has its sender's whole state. */
-  #isWhole = false;
 
   constructor(parts: SnapshotReceiverParts) {
     this.#parts = parts;
@@ -36,7 +34,7 @@ export class SnapshotReceiver {
   }
 
   get isReceivingWhole(): boolean {
-    return this.isReceiving && this.#isWhole;
+    return this.#incoming?.isWhole === true;
   }
 
   /** Whether this is the snapshot currently being received. */
@@ -53,8 +51,6 @@ export class SnapshotReceiver {
     if (peer?.isAwaited(incoming.epoch) !== true) return;
 
     this.#incoming = incoming;
-    // A peer of 0.8.0 or earlier does not say that its response to an empty vector is whole.
-    this.#isWhole = incoming.isWhole || peer.receiving.wantsWhole;
     this.#staging.begin();
   }
 
@@ -88,7 +84,7 @@ export class SnapshotReceiver {
 
   /** A whole snapshot is too costly to give up for a silence. */
   onPeerSilent(address: string): void {
-    if (!this.#isWhole) this.onPeerDown(address);
+    if (!this.isReceivingWhole) this.onPeerDown(address);
   }
 
   onPeerDown(address: string): void {
@@ -112,7 +108,7 @@ export class SnapshotReceiver {
 
   #commit(incoming: IncomingSnapshot): void {
     const { ledger, peers, newId } = this.#parts;
-    if (this.#isWhole) {
+    if (incoming.isWhole) {
       const keepsInitialMembers = !areInitialMembersProvisional(ledger, peers);
       this.#staging.commitWhole({ mark: newId(), keepsInitialMembers });
     } else if (this.#staging.isPartialEnough) {

@@ -28,14 +28,10 @@ export class SnapshotSender {
     return theirs.size === 0 || !dominatesVector(theirs, this.#parts.ledger.state.claims.stable);
   }
 
-  canSend({ sending }: Peer): boolean {
-    return sending.state !== 'snapshot' && this.#scans < limits.snapshotsMax;
-  }
-
   /** Sends a partial snapshot, with only the writes that the peer's vector lacks, if that is enough. */
   send(peer: Peer, epoch: number, theirs: VersionVector): void {
     peer.sending.endRecords();
-    if (!this.canSend(peer)) return;
+    if (peer.sending.state === 'snapshot' || this.#scans >= limits.snapshotsMax) return;
     peer.sending.beginSnapshot();
     this.#scans++;
 

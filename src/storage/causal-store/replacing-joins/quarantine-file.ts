@@ -1,6 +1,8 @@
 import type { Disk, Host } from '../../../foundation/host/index.ts';
-import { causalStoreLimits } from './limits.ts';
 import type { QuarantinedWrites } from './quarantine.ts';
+
+/** The interval between attempts to write the file. */
+const retryMs = 5_000;
 
 export interface QuarantineSaving {
   readonly host: Host;
@@ -22,7 +24,7 @@ export function saveQuarantine(
     if (failure === undefined) return onSaved();
 
     if (!isRetry) onFirstFailure(failure);
-    host.clock.setTimer(causalStoreLimits.quarantineRetryMs, () => {
+    host.clock.setTimer(retryMs, () => {
       if (!isClosed()) saveQuarantine(quarantine, saving, true);
     });
   });
