@@ -34,12 +34,15 @@ type Given = VariablesOf<typeof serviceAddressEnvVariables>;
 const loopback = '127.0.0.1';
 const defaultPorts = { catalog: 8101, firstOrder: 8111 };
 
-/** `host:port` of the catalog; undefined when it is to be looked up in the registry. */
-export function catalogAddress(
-  { CATALOG_HOST: host, CATALOG_PORT: port }: Given,
-  hasRegistry: boolean,
-): string | undefined {
-  if (hasRegistry && host === undefined && port === undefined) return undefined;
+/** Where the services are if all are started by hand, without a registry. */
+export const defaultAddresses = {
+  [catalogServiceName]: [`http://${loopback}:${defaultPorts.catalog}`],
+  'toystore-order': [0, 1, 2].map((index) => `http://${loopback}:${defaultPorts.firstOrder + index}`),
+};
+
+/** Returns the catalog's `host:port`, or undefined if no variable gives it. */
+export function catalogAddress({ CATALOG_HOST: host, CATALOG_PORT: port }: Given): string | undefined {
+  if (host === undefined && port === undefined) return undefined;
   return `${host ?? loopback}:${port ?? defaultPorts.catalog}`;
 }
 

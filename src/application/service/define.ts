@@ -8,6 +8,7 @@ import type { AnyTables, Database, DatabaseDefinition } from '../../storage/data
 import type { Allowed, AllowedCallers } from './access/callers.ts';
 import type { NotificationRelay } from './colocation.ts';
 import type { ErrorBody } from './errors.ts';
+import type { DefaultAddresses } from './lifecycle/discovery.ts';
 import type { ServiceLimits } from './limits.ts';
 import type { Addresses, Upstreams } from './outbound/calls.ts';
 import type { Endpoint } from './requests/endpoints.ts';
@@ -128,6 +129,11 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
    * registry.
    */
   addresses?(variables: Variables): Addresses;
+  /**
+   * Where other services are if all are started by hand: `{ 'echo-a': ['http://127.0.0.1:8080'] }`. These
+   * addresses apply if `HOLDFAST_REGISTRY` names no registry, and the default one cannot be reached.
+   */
+  readonly defaultAddresses?: DefaultAddresses | undefined;
   /** Formats error responses. The default is `{"error":{"code":"not_found","message":"..."}}`. */
   readonly errorBody?: ErrorBody | undefined;
   /** Maps the path and query of a request before it is routed, to give routes aliases. It must not throw. */

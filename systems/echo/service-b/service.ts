@@ -13,6 +13,7 @@ export function echoServiceB(options: { readonly via: CallProtocol }) {
     label: 'B',
     upstreams: ['echo-a'],
     addresses: (env) => ({ 'echo-a': env.SERVICE_A_URL }),
+    defaultAddresses: { 'echo-a': ['http://127.0.0.1:8080'] },
     http(app, { calls, log, host }) {
       // The other protocol's client is made on first use, so that an HTTP service does not load gRPC.
       const clients = { [options.via]: createEchoServiceAClient(calls, options.via) };

@@ -11,17 +11,6 @@ describe("the front end's environment", () => {
     });
   });
 
-  it('defaults to loopback addresses without a registry', () => {
-    expect(readFrontEndEnvironment({ HOLDFAST_REGISTRY: 'none' })).toMatchObject({
-      catalog: '127.0.0.1:8101',
-      orders: [
-        { id: 1, address: '127.0.0.1:8111' },
-        { id: 2, address: '127.0.0.1:8112' },
-        { id: 3, address: '127.0.0.1:8113' },
-      ],
-    });
-  });
-
   it('sets upstream hosts and ports, with defaults for the parts omitted', () => {
     const named = { CATALOG_HOST: 'catalog', ORDER_HOST_1: 'one', ORDER_PORT_2: '9', ORDER_HOST_3: '::1' };
     expect(readFrontEndEnvironment(named)).toMatchObject({

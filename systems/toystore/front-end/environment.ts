@@ -1,5 +1,5 @@
 import { variable } from 'holdfast';
-import { parseEnvironment, readVariables, type Variables } from 'holdfast/service';
+import { readVariables, type Variables } from 'holdfast/service';
 import {
   catalogAddress,
   type OrderReplicaAddress,
@@ -29,12 +29,11 @@ export interface FrontEndEnvironment {
 
 export function readFrontEndEnvironment(variables: Variables): FrontEndEnvironment {
   const env = readVariables(schema, variables);
-  const hasRegistry = parseEnvironment(variables).registries.length > 0;
   const namesOrders = Object.entries(env).some(([name, value]) => name.startsWith('ORDER_') && value);
   return {
     cacheEntries: env.CACHE === 'on' ? env.CACHE_SIZE : undefined,
     leaderCheckMs: env.LEADER_CHECK_MS,
-    catalog: catalogAddress(env, hasRegistry),
-    orders: namesOrders || !hasRegistry ? orderReplicaAddresses(env) : undefined,
+    catalog: catalogAddress(env),
+    orders: namesOrders ? orderReplicaAddresses(env) : undefined,
   };
 }

@@ -11,7 +11,7 @@ import {
   type ServiceContext,
   type ServiceDefinition,
 } from 'holdfast/service';
-import { catalogServiceName } from '../addresses.ts';
+import { catalogServiceName, defaultAddresses } from '../addresses.ts';
 import { labOrderOf } from '../lab.ts';
 import { cacheStatusHeader } from '../wire.ts';
 import { canonicalUrl } from './aliases.ts';
@@ -37,6 +37,7 @@ export function frontEndService(environment: FrontEndEnvironment): ServiceDefini
     // The catalog has one instance, so ejecting it from load balancing gains nothing.
     upstreams: { [catalogServiceName]: { eject: false } },
     addresses: () => ({ [catalogServiceName]: catalog === undefined ? undefined : `http://${catalog}` }),
+    defaultAddresses,
     start: (context: ServiceContext) => openStore(environment, context),
     stop: ({ orders, products }) => Promise.all([orders.close(), products.close()]),
     handlers: {

@@ -61,7 +61,6 @@ describe('the environment of an order replica', () => {
 
   it('locates the catalog through the registry unless an address is configured', () => {
     expect(readOrderServiceEnvironment({}).catalog).toBeUndefined();
-    expect(readOrderServiceEnvironment(alone).catalog).toBe('127.0.0.1:8101');
     expect(readOrderServiceEnvironment({ CATALOG_PORT: '9' }).catalog).toBe('127.0.0.1:9');
     expect(readOrderServiceEnvironment({ ...alone, CATALOG_HOST: 'toys.lan' }).catalog).toBe(
       'toys.lan:8101',

@@ -30,7 +30,7 @@ export interface OrderEnvironment {
  */
 export function readOrderServiceEnvironment(variables: Variables): OrderEnvironment {
   const env = readVariables(schema, variables);
-  const { port, registries, dataFolder, instance } = parseEnvironment(variables);
+  const { port, dataFolder, instance } = parseEnvironment(variables);
   const members = orderReplicaAddresses(env);
   const { id, address } = ownMember(env, members, port);
   const own = must(readAddress(address), 'a checked address');
@@ -50,7 +50,7 @@ export function readOrderServiceEnvironment(variables: Variables): OrderEnvironm
     port: ownPort,
     listenOn: isLocal ? undefined : own.host.includes(':') ? '::' : '0.0.0.0',
     folder: dataFolder === ':memory:' ? undefined : folder,
-    catalog: catalogAddress(env, registries.length > 0),
+    catalog: catalogAddress(env),
   };
 }
 

@@ -1,7 +1,7 @@
 import { defineService } from 'holdfast';
 import { openLog } from 'holdfast/replicas';
 import { admitsLabClients, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
-import { catalogServiceName } from '../addresses.ts';
+import { catalogServiceName, defaultAddresses } from '../addresses.ts';
 import { errorBody } from '../errors.ts';
 import { acceptForms } from '../forms.ts';
 import { catalogClient } from './catalog-calls.ts';
@@ -28,6 +28,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
     // The catalog has one instance, so ejecting it from load balancing gains nothing.
     upstreams: { [catalogServiceName]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
     addresses: () => ({ [catalogServiceName]: catalog === undefined ? undefined : `http://${catalog}` }),
+    defaultAddresses,
     async http(app, context) {
       const book = new OrderBook();
       let replica: OrderReplica | undefined;

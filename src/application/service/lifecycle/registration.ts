@@ -1,13 +1,12 @@
 import { hostname } from 'node:os';
 import type { Host } from '../../../foundation/host/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
-import type { Discovery, DiscoveryView, Instance, InstanceState } from '../../../network/calls/index.ts';
-import { fixedDiscovery, instanceAt } from '../../../network/calls/serving/index.ts';
+import type { Discovery, Instance, InstanceState } from '../../../network/calls/index.ts';
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
 import type { Announcement, RegistryClient, RegistryEvent } from '../../../network/registry/index.ts';
 import type { Addresses } from '../outbound/calls.ts';
 import { isLoopback, isWildcardHost, type ServiceEnvironment } from '../settings/environment.ts';
+import { type DefaultAddresses, discoveryOf } from './discovery.ts';
 import { pollUntilUrlReachable } from './reachable.ts';
 
 /** A service's use of the registry: discovering other services and registering this instance. */
@@ -35,6 +34,7 @@ export class RegistryConnection {
     readonly env: ServiceEnvironment;
     readonly log: Logger;
     readonly addresses: Addresses;
+    readonly defaultAddresses: DefaultAddresses | undefined;
     readonly discovery?: Discovery | undefined;
     /** Called when a registry lists the instance. */
     readonly onListed: () => void;
@@ -45,7 +45,11 @@ export class RegistryConnection {
     this.incarnation = newIncarnation(host);
     this.#log = log;
     this.#onListed = onListed;
-    this.discovery = discoveryOf(addresses, () => options.discovery ?? this.#client?.discovery);
+
+    const namesRegistry = env.registries.length > 0 && Boolean(env.variables.HOLDFAST_REGISTRY?.trim());
+    const isStartedByHand = !namesRegistry && options.discovery === undefined;
+    const defaults = isStartedByHand ? (options.defaultAddresses ?? {}) : {};
+    this.discovery = discoveryOf(addresses, defaults, () => options.discovery ?? this.#client?.discovery);
   }
 
   /**
@@ -142,28 +146,6 @@ export class RegistryConnection {
         if (mine?.state !== 'ready') resolve();
       });
     });
-  }
-}
-
-/** Resolves services with a fixed address directly, and all others through the registry. */
-function discoveryOf(addresses: Addresses, registered: () => Discovery | undefined): Discovery {
-  const instances: Record<string, readonly Instance[]> = {};
-  for (const [service, address] of Object.entries(addresses)) {
-    if (address !== undefined) instances[service] = [parseAddress(service, address)];
-  }
-  const fixed = fixedDiscovery(instances);
-  return {
-    watch: (service: string, listener: (view: DiscoveryView) => void) =>
-      (Object.hasOwn(instances, service) ? fixed : (registered() ?? fixed)).watch(service, listener),
-  };
-}
-
-function parseAddress(service: string, address: string): Instance {
-  try {
-    return instanceAt(service, address);
-  } catch (cause) {
-    const text = `The address of ${service} must look like http://127.0.0.1:8080, not "${address}".`;
-    throw new HoldfastError('invalid_argument', text, { cause });
   }
 }
 

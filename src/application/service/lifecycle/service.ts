@@ -99,6 +99,7 @@ export class ServiceRuntime implements ColocatedService {
       env,
       log,
       addresses,
+      defaultAddresses: definition.defaultAddresses,
       onListed,
       discovery: options.discovery,
     });
