@@ -1,7 +1,15 @@
 import type { Scenario } from 'holdfast/simulator';
 import { upstreamCallMutants } from './scenarios/calls/mutants.ts';
 import { callsScenario } from './scenarios/calls/scenario.ts';
-import { causalCheckFailureTexts, causalStoreMutants } from './scenarios/causal/mutants.ts';
+import { causalCopyScenario } from './scenarios/causal/copy-scenario.ts';
+import {
+  type CausalStoreMutant,
+  causalCheckFailureTexts,
+  causalCopyMutants,
+  causalRestartMutants,
+  causalStoreMutants,
+} from './scenarios/causal/mutants.ts';
+import { causalRestartScenario } from './scenarios/causal/restart-scenario.ts';
 import { causalStoreScenario } from './scenarios/causal/scenario.ts';
 import { raftCheckFailureTexts, replicatedLogMutants } from './scenarios/log/mutants.ts';
 import { replicatedLogScenario, restoredLogScenario } from './scenarios/log/scenario.ts';
@@ -23,6 +31,8 @@ export const simulationScenarios: readonly Scenario[] = [
   registryScenario(),
   callsScenario(),
   causalStoreScenario(),
+  causalRestartScenario(),
+  causalCopyScenario(),
   replicatedLogScenario(),
   toystoreScenario(),
   restoredLogScenario(),
@@ -38,11 +48,9 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
     bug: mutant.bug,
     foundBy: `${mutant.rule}: `,
   })),
-  ...causalStoreMutants.map((mutant) => ({
-    scenario: causalStoreScenario(mutant),
-    bug: mutant.bug,
-    foundBy: causalCheckFailureTexts[mutant.foundBy],
-  })),
+  ...plantInCausalStore(causalStoreScenario, causalStoreMutants),
+  ...plantInCausalStore(causalRestartScenario, causalRestartMutants),
+  ...plantInCausalStore(causalCopyScenario, causalCopyMutants),
   ...replicatedLogMutants.map((mutant) => ({
     scenario: replicatedLogScenario(mutant),
     bug: mutant.bug,
@@ -54,6 +62,17 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
     foundBy: toystoreCheckFailureTexts[mutant.foundBy],
   })),
 ];
+
+function plantInCausalStore(
+  scenarioWith: (mutant: CausalStoreMutant) => Scenario,
+  mutants: readonly CausalStoreMutant[],
+): PlantedBugScenario[] {
+  return mutants.map((mutant) => ({
+    scenario: scenarioWith(mutant),
+    bug: mutant.bug,
+    foundBy: causalCheckFailureTexts[mutant.foundBy],
+  }));
+}
 
 /** Returns the scenario or planted bug with this name. */
 export function scenarioNamed(name: string): Scenario | undefined {

@@ -1,4 +1,4 @@
-import type { openCausalStore } from 'holdfast/causal-store';
+import { openCausalStore } from 'holdfast/causal-store';
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
 
 /** The scenario's checks, each identified by its failure message. */
@@ -12,6 +12,7 @@ export const causalCheckFailureTexts = {
   'monotone tokens': 'covers the token',
   durability: ' is lost: ',
   'removals stay': ' is undone',
+  'copies stay apart': 'a write of a copy has reached',
   availability: ' must respond ',
   convergence: 'Not converged',
 } as const;
@@ -38,7 +39,19 @@ const causalStore = {
   entry: 'driver/open.ts',
 } as const;
 
-export function loadMutatedCausalStore(mutant: CausalStoreMutant): typeof openCausalStore {
+/**
+ * Returns a function that loads the store once, with the mutant if there is one. A scenario first calls it
+ * outside the run, so that a load failure is not mistaken for a detected bug.
+ */
+export function causalStoreLoader(mutant: CausalStoreMutant | undefined): () => typeof openCausalStore {
+  let open: typeof openCausalStore | undefined;
+  return () => {
+    open ??= mutant === undefined ? openCausalStore : loadMutatedCausalStore(mutant);
+    return open;
+  };
+}
+
+function loadMutatedCausalStore(mutant: CausalStoreMutant): typeof openCausalStore {
   return (loadMutant(causalStore, mutant) as { openCausalStore: typeof openCausalStore }).openCausalStore;
 }
 
@@ -191,5 +204,27 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     file: 'core/on-durable.ts',
     from: 'parts.recordReceiver.sendOwedAcks();',
     to: '',
+  },
+];
+
+export const causalRestartMutants: readonly CausalStoreMutant[] = [
+  {
+    name: 'first-peer-decides',
+    bug: 'only the first peer that a restarted replica meets can report an earlier removal',
+    foundBy: 'convergence',
+    file: 'core/membership/own-removal.ts',
+    from: 'isReporterInformed = this.#informed.has(reporter.address);',
+    to: 'isReporterInformed = this.#informed.size > 0;',
+  },
+];
+
+export const causalCopyMutants: readonly CausalStoreMutant[] = [
+  {
+    name: 'copy-dials-members',
+    bug: 'a copy dials the members on its disk, although its view names none of them',
+    foundBy: 'copies stay apart',
+    file: 'core/membership/departures.ts',
+    from: 'hasMoved && !namesMember',
+    to: 'false',
   },
 ];

@@ -1,4 +1,10 @@
-import { decodeToken, openCausalStore, type State, versionOf, type Write } from 'holdfast/causal-store';
+import {
+  decodeToken,
+  type openCausalStore,
+  type State,
+  versionOf,
+  type Write,
+} from 'holdfast/causal-store';
 import {
   CausalHistory,
   checkCausal,
@@ -13,7 +19,7 @@ import { ConvergenceCheck } from './convergence-check.ts';
 import { DurabilityCheck } from './durability-check.ts';
 import { randomCausalStoreFaults } from './faults.ts';
 import { CausalGroupFaults } from './group-faults.ts';
-import { type CausalStoreMutant, loadMutatedCausalStore } from './mutants.ts';
+import { type CausalStoreMutant, causalStoreLoader } from './mutants.ts';
 import { CausalOperator } from './operator.ts';
 import { type CausalScenarioParameters, randomCausalScenarioParameters } from './plan.ts';
 import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
@@ -33,18 +39,17 @@ const lookEvery = 200;
  * must all respond and converge, with no tombstones left.
  */
 export function causalStoreScenario(mutant?: CausalStoreMutant): Scenario {
-  let open = mutant === undefined ? openCausalStore : undefined;
+  const load = causalStoreLoader(mutant);
   return {
     name: mutant === undefined ? 'causal' : `causal-${mutant.name}`,
     summary: 'replicas of the causal store and clients that move between them',
     faults: (prng) => {
-      // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
-      open ??= mutant === undefined ? openCausalStore : loadMutatedCausalStore(mutant);
+      load();
       return randomCausalStoreFaults(prng);
     },
     safetyMs: 15_000,
     convergenceMs: 90_000,
-    run: (simulation) => new CausalSubject(simulation, must(open, 'the store')),
+    run: (simulation) => new CausalSubject(simulation, load()),
   };
 }
 

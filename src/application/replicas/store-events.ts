@@ -6,6 +6,9 @@ import { logLinkEvents } from './link-events.ts';
 
 const quotaReached =
   'The store has reached its quota, and refuses writes that would grow it. Delete keys, or raise the quota.';
+const membersLeft =
+  'The data folder is at a new address, and the configured view names none of its members, so this ' +
+  'replica has left them. To join them again, add one of them to the view.';
 
 /** Logs the events of a causal store. */
 export function logCausalStoreEvents(log: Logger): (event: StoreEvent | JournalEvent) => void {
@@ -34,6 +37,8 @@ export function logCausalStoreEvents(log: Logger): (event: StoreEvent | JournalE
         const error = `${event.by} reports that this replica was removed. Add it to the view, or restart it.`;
         return log.warn({ status: 'fenced', error });
       }
+      case 'members-left':
+        return log.warn({ status: 'apart', left: event.addresses.join(','), error: membersLeft });
       case 'stalled':
         return log.warn({ status: 'stalled', error: event.problem });
       case 'disk-health':

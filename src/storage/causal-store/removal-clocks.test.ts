@@ -76,3 +76,42 @@ it.each([
 
   for (const name of ['r1', 'r3']) expect(isMemberAt(cluster, name)).toBe(false);
 });
+
+it('a restarted replica returns, although it first meets another removed one', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.host('r1').jumpClock(hourMs);
+  cluster.host(removed).crash('power');
+  cluster.changeView('r1', 'r3', false);
+  cluster.runFor(3_000);
+  remove(cluster);
+
+  const partition = cluster.simulation.partition(['r1'], [removed]);
+  cluster.restart(removed);
+  cluster.runFor(1_000);
+  partition.mend();
+  cluster.runFor(15_000);
+
+  expect(isMemberAt(cluster, 'r1')).toBe(true);
+});
+
+it.each([
+  ['long after its start', (cluster) => cluster.runFor(5_000)],
+  ['before its start has been recorded there', () => {}],
+])('a replica that is removed %s stays out, although it hears of that from a new peer', (_, wait) => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  const withoutReporter = cluster.simulation.partition([removed], ['r3']);
+  restart(cluster);
+  const { peers } = cluster.store(removed).replica.parts;
+  const hasMetRemover = () => peers.get(replicaAddressOf('r1'))?.handshake.verdictReceived !== undefined;
+  cluster.until(hasMetRemover, 'it has met r1');
+  wait(cluster);
+
+  cluster.simulation.partition([removed], ['r1']);
+  remove(cluster);
+  cluster.runFor(3_000);
+  withoutReporter.mend();
+  cluster.runFor(30_000);
+
+  expect(cluster.store(removed).status().problem).toMatch('this replica was removed');
+  for (const name of ['r1', 'r3']) expect(isMemberAt(cluster, name)).toBe(false);
+});

@@ -32,9 +32,12 @@ export function onMessage(parts: ReplicaParts, event: MessageEvent): void {
 function routeMessage(parts: ReplicaParts, peer: Peer, event: MessageEvent): void {
   const { kind, payload, nowMs, wallMs } = event;
   switch (kind) {
-    case replicaMessageKinds.greet:
-      parts.handshakes.onGreeting(peer, decodeGreeting(payload));
+    case replicaMessageKinds.greet: {
+      const greeting = decodeGreeting(payload);
+      parts.handshakes.onGreeting(peer, greeting);
+      parts.ownRemoval.onGreeting(peer, greeting);
       break;
+    }
     case replicaMessageKinds.verdict:
       parts.joining.onVerdict(peer, decodeVerdict(payload), nowMs);
       seekMembership(parts, nowMs);

@@ -2,6 +2,7 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { Ledger, type RecoveredState } from './durable/ledger.ts';
 import { Effects } from './effects.ts';
 import { Admission } from './membership/admission.ts';
+import { Departures } from './membership/departures.ts';
 import { FirstCopy } from './membership/first-copy.ts';
 import { Handshakes } from './membership/handshakes.ts';
 import { Joining } from './membership/joining.ts';
@@ -45,6 +46,7 @@ export interface ReplicaParts {
   readonly requests: Requests;
   // membership/
   readonly ownIdentity: OwnIdentity;
+  readonly departures: Departures;
   readonly ownRemoval: OwnRemoval;
   readonly firstCopy: FirstCopy;
   readonly handshakes: Handshakes;
@@ -78,6 +80,7 @@ export function createReplicaParts(options: ReplicaOptions, recovered?: Recovere
   const requests = new Requests({ ledger, effects, writes, causalWaitMs });
 
   const ownIdentity = new OwnIdentity({ ledger, effects, snapshotReceiver, claimSchedule, options });
+  const departures = new Departures({ ledger, view, effects, options });
   const ownRemoval = new OwnRemoval(ledger, peers);
   const firstCopy = new FirstCopy({ ledger, peers, snapshotReceiver, ownRemoval });
   const handshakes = new Handshakes({ ledger, peers, effects, firstCopy });
@@ -89,6 +92,6 @@ export function createReplicaParts(options: ReplicaOptions, recovered?: Recovere
     ...{ effects, ledger, peers, view, snapshotSender, snapshotReceiver },
     ...{ pulls, recordSender, recordReceiver, claimSchedule, collector },
     ...{ copies, writes, requests },
-    ...{ ownIdentity, ownRemoval, firstCopy, handshakes, joining, admission, viewChanges },
+    ...{ ownIdentity, departures, ownRemoval, firstCopy, handshakes, joining, admission, viewChanges },
   };
 }

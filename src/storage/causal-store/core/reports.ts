@@ -9,6 +9,8 @@ export type Report =
   | { readonly type: 'rejoining'; readonly through: string; readonly because: string }
   /** The maximum number of members is reached. */
   | { readonly type: 'join-refused'; readonly peer: string; readonly membersMax: number }
+  /** The disk has started at a new address, and its configuration names none of these former members. */
+  | { readonly type: 'members-left'; readonly addresses: readonly string[] }
   | { readonly type: 'fenced'; readonly by: string }
   /** This replica reaches peers, but none has admitted it. */
   | { readonly type: 'stalled'; readonly problem: string }

@@ -198,8 +198,8 @@ export class CausalStore {
   version(key: string): KeyVersion | undefined {
     const write = this.#replica.ledger.state.table.get(key);
     if (write === undefined) return undefined;
-    const { stamp, origin: life, sequence } = versionOf(write);
-    return { value: write.value ?? null, writtenMs: stamp / stampTicksPerMs, life, sequence };
+    const { stamp, origin, sequence } = versionOf(write);
+    return { value: write.value ?? null, writtenMs: stamp / stampTicksPerMs, life: origin, sequence };
   }
 
   /** Returns the version vector: how many records of each incarnation have taken effect here. */
@@ -282,6 +282,7 @@ export class CausalStore {
     this.#step({ nowMs, wallMs: clock.wallMs(), ...event } as ReplicaEvent);
     const hasDiskChanged = this.#disk.check(nowMs, this.#parts.journal?.isFull === true);
     if (hasDiskChanged) this.#parts.observe({ type: 'disk-health', problem: this.#disk.problem });
+    // This sends the records that the event has appended or made durable.
     this.#peers?.flushSoon();
     this.#arm();
   }

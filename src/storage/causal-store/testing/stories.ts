@@ -13,7 +13,7 @@ function readElsewhere(): string {
   const story = new CausalStoreWalkthrough('A client reads elsewhere what it has written', 3);
   story.say(
     'Every answer carries a token: what this client has seen. Ann writes at r1 and reads at r2.',
-    'r1.1:2 is the second record of the first life of r1; its first said that r1 had started.',
+    'r1.1:2 is the second record of the first incarnation of r1; its first said that r1 had started.',
   );
   const ann = story.client('Ann');
   ann.put('r1', 'fruit', 'apple');

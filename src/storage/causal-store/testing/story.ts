@@ -102,9 +102,9 @@ export class CausalStoreWalkthrough {
 
   #learn(replica: string, origin: string): void {
     if (this.#names.has(origin)) return;
-    const life = (this.#incarnations.get(replica) ?? 0) + 1;
-    this.#incarnations.set(replica, life);
-    this.#names.set(origin, `${replica}.${life}`);
+    const count = (this.#incarnations.get(replica) ?? 0) + 1;
+    this.#incarnations.set(replica, count);
+    this.#names.set(origin, `${replica}.${count}`);
   }
 }
 

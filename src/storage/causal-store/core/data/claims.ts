@@ -23,7 +23,7 @@ export interface ClaimHistory {
  * records, so a replica that has applied a claim has also applied everything that the claimer had.
  *
  * A record is stable after two rounds: every member has claimed it, and every member has claimed those
- * claims. The second round lets peers of 0.8.0 detect a member whose disk was restored from an old copy.
+ * claims. Replicas of 0.10.0 wait for both rounds, so the second is part of the protocol.
  *
  * Invariants: a claimer's steps for an origin increase in both numbers; `stable` never decreases.
  */

@@ -19,7 +19,7 @@ const ranks = {
 /** The highest rank. */
 export const memberChangeRank = 2;
 
-/** Marks a removal by which a replica has given up its former address. It keeps nobody out. */
+/** Stands for the node in a departure: a removal that follows from a move, and keeps nobody out. */
 export const vacated = '0000000000000000';
 
 /** Whether an address is a member. */
@@ -38,7 +38,7 @@ const unheardOf: PresenceRegister = {
 export interface BindingRegister {
   /**
    * For a member, the node bound to its address; undefined means that a replica there must join first, unless
-   * the address is an initial member. For a former member, `vacated` if it has moved away.
+   * the address is an initial member. For a former member, `vacated` after a departure.
    */
   readonly node: string | undefined;
   readonly by: MemberVersion;
@@ -76,7 +76,7 @@ export class Members {
     return member !== undefined && isPresent(member);
   }
 
-  /** Whether an operator has removed the address, or its replica has moved away. */
+  /** Whether an operator has removed the address, or it has departed. */
   isRemoved(address: string): boolean {
     const member = this.#members.get(address);
     return member !== undefined && isMemberRemoved(member);

@@ -17,8 +17,8 @@ export interface ResubmittedRecordRange {
 }
 
 /**
- * Lets the record `by` substitute for records of another incarnation that may never arrive. A replica that has
- * `by` treats them as applied: those up to a sequence, or all if the incarnation was abandoned.
+ * Lets the record `by` substitute for records of another incarnation that may never arrive. A replica that
+ * has `by` treats them as applied: those up to a sequence, or all if the incarnation was abandoned.
  */
 interface StandIn extends ResubmittedRecordRange {
   readonly isAbandoned: boolean;

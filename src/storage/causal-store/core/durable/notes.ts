@@ -23,7 +23,7 @@ export interface MergeBasis {
   readonly stable: VersionVector;
   /** The highest timestamp of those tombstones. */
   readonly horizon: number;
-  /** The id of the mark, in case one is needed. */
+  /** The id of the merge mark, in case one is needed. */
   readonly mark: string;
   /** False for a new replica, which takes the members of the store that it joins in place of its own. */
   readonly keepsInitialMembers: boolean;

@@ -31,7 +31,7 @@ export class Joining {
   onVerdict(peer: Peer, message: VerdictMessage, nowMs: number): void {
     const { effects, ownRemoval } = this.#parts;
     peer.onVerdictReceived(message);
-    ownRemoval.onVerdict(message);
+    ownRemoval.onVerdict(peer, message);
 
     const isRemoved = ownRemoval.verdictOf(peer) === 'fenced';
     if (isRemoved && peer.isReportDue('fenced', nowMs))

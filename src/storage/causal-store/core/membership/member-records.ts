@@ -19,15 +19,10 @@ export function writeAdmission(ledger: Ledger, address: string, node: string): v
   writeMemberChange(ledger, { address, present: true, who: node, rebinds, stamp });
 }
 
-/** Gives up the addresses from which this disk has moved. If it is a copy, its original joins again. */
-export function writeDepartures(ledger: Ledger): void {
-  const { own, state } = ledger;
-  for (const { address, binding } of state.members.present()) {
-    if (binding.node !== own.node || address === own.address) continue;
-
-    const stamp = state.members.automaticStamp(address);
-    writeMemberChange(ledger, { address, present: false, who: vacated, rebinds: false, stamp });
-  }
+/** Ends the membership of an address, and keeps nobody out: a replica there only has to ask to join. */
+export function writeDeparture(ledger: Ledger, address: string): void {
+  const stamp = ledger.state.members.automaticStamp(address);
+  writeMemberChange(ledger, { address, present: false, who: vacated, rebinds: false, stamp });
 }
 
 function writeMemberChange(

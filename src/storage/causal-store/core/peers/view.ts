@@ -1,4 +1,5 @@
 import { limits } from '../../limits.ts';
+import type { RecordId } from '../data/record.ts';
 import type { Ledger } from '../durable/ledger.ts';
 import type { ReplicaOptions } from '../options.ts';
 import type { Peers } from './peers.ts';
@@ -9,6 +10,7 @@ export class View {
   readonly #peers: Peers;
   readonly #options: Pick<ReplicaOptions, 'address' | 'initialMembers'>;
   #startedAtMs = 0;
+  #lastDeparture: RecordId | undefined;
 
   constructor(ledger: Ledger, peers: Peers, options: Pick<ReplicaOptions, 'address' | 'initialMembers'>) {
     this.#ledger = ledger;
@@ -20,12 +22,20 @@ export class View {
     this.#startedAtMs = nowMs;
   }
 
+  /** Keeps this replica from dialling the members that it leaves, while their departures are not durable. */
+  ignoreMembersUntil(lastDeparture: RecordId): void {
+    this.#lastDeparture = lastDeparture;
+  }
+
   /** The addresses to keep links to: the members, and the configured ones that no operator has removed. */
   contacts(): string[] {
-    const { members } = this.#ledger.state;
-    const configured = this.#options.initialMembers.filter((each) => !members.isRemovedByOperator(each));
+    const { state } = this.#ledger;
+    const configured = this.#options.initialMembers.filter(
+      (each) => !state.members.isRemovedByOperator(each),
+    );
 
-    const addresses = new Set([...this.#memberAddresses, ...configured]);
+    const isLeaving = this.#lastDeparture !== undefined && !state.covers(this.#lastDeparture);
+    const addresses = new Set(isLeaving ? configured : [...this.#memberAddresses, ...configured]);
     addresses.delete(this.#options.address);
     return [...addresses].slice(0, limits.membersMax);
   }

@@ -24,7 +24,10 @@ interface PendingWrite {
   readonly dueMs: number;
 }
 
-/** Turns a client's put or delete into a record, and responds once that is durable. */
+/**
+ * Turns a client's put or delete into a record, and responds once that is durable. Nothing here sends the
+ * record: after every event, the driver takes each peer's next records from `RecordSender.nextBatchFor`.
+ */
 export class Writes {
   readonly #parts: WritesParts;
   /** By the sequence of the record, and thus in the order of their deadlines. */

@@ -7,8 +7,8 @@
  * write. Where the tombstone remains, it beats the write. Where it has been collected, the write survives the
  * merge. No record says which happened, so replicas with equal vectors could differ.
  *
- * A merge that decides such a case therefore adds a mark to the state: a vector entry without records, which
- * is stable at once. A peer that lacks a stable entry gets whole states, so the decision spreads by merges.
+ * A merge that decides such a case therefore adds a merge mark: a vector entry without records, which is
+ * stable at once. A peer that lacks a stable entry gets whole states, so the decision spreads by merges.
  */
 
 import { must } from '../../../../foundation/std/index.ts';

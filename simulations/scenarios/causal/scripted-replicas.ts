@@ -1,0 +1,32 @@
+import type { openCausalStore } from 'holdfast/causal-store';
+import { ReplicasChecker } from 'holdfast/checkers';
+import type { Simulation } from 'holdfast/simulator';
+import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
+
+/** Starts replicas that each have all of these names in their view, for a scenario that follows a script. */
+export function startReplicas(
+  simulation: Simulation,
+  open: typeof openCausalStore,
+  names: readonly string[],
+): SimulatedCausalReplica[] {
+  const list = names.map((name) => `${name}:${causalReplicaPort}`);
+  const checker = new ReplicasChecker();
+  const shared = { simulation, list, checker, open, buffers: undefined, hasSlowDisk: false };
+  const ignored = { onWrite: () => {}, onCollected: () => {} };
+  return names.map(
+    (name) => new SimulatedCausalReplica({ ...shared, ...ignored, machine: simulation.host(name) }),
+  );
+}
+
+export function numberedNames(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
+}
+
+/** Writes a key, with the replica's name as its value. */
+export function writeAt({ store, name }: SimulatedCausalReplica, key: string): void {
+  store?.put({ key, value: JSON.stringify(name), token: '' }, () => {});
+}
+
+export function holds({ store }: SimulatedCausalReplica, key: string): boolean {
+  return store?.replica.ledger.state.table.get(key)?.value !== undefined;
+}
