@@ -2,10 +2,12 @@ import type { Scenario } from 'holdfast/simulator';
 import { upstreamCallMutants } from './scenarios/calls/mutants.ts';
 import { callsScenario } from './scenarios/calls/scenario.ts';
 import { causalCopyScenario } from './scenarios/causal/copy-scenario.ts';
+import { causalMergeScenario } from './scenarios/causal/merge-scenario.ts';
 import {
   type CausalStoreMutant,
   causalCheckFailureTexts,
   causalCopyMutants,
+  causalMergeMutants,
   causalRestartMutants,
   causalStoreMutants,
 } from './scenarios/causal/mutants.ts';
@@ -33,6 +35,7 @@ export const simulationScenarios: readonly Scenario[] = [
   causalStoreScenario(),
   causalRestartScenario(),
   causalCopyScenario(),
+  causalMergeScenario(),
   replicatedLogScenario(),
   toystoreScenario(),
   restoredLogScenario(),
@@ -51,6 +54,7 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
   ...plantInCausalStore(causalStoreScenario, causalStoreMutants),
   ...plantInCausalStore(causalRestartScenario, causalRestartMutants),
   ...plantInCausalStore(causalCopyScenario, causalCopyMutants),
+  ...plantInCausalStore(causalMergeScenario, causalMergeMutants),
   ...replicatedLogMutants.map((mutant) => ({
     scenario: replicatedLogScenario(mutant),
     bug: mutant.bug,

@@ -23,7 +23,7 @@ async function run(
 describe('npm run sim', () => {
   it('runs every scenario, the regressions first, and the canaries', async () => {
     const { passed, failed, lines } = await run({ seeds: 1 }, new Map([['registry', [1404]]]));
-    expect([passed, failed]).toEqual([9, 0]);
+    expect([passed, failed]).toEqual([10, 0]);
     const perScenario = lines.filter((line) => !line.startsWith(' '));
     expect(perScenario[0]).toMatch(
       /^registry: 1 regressions and 1 seeds, \d+ events, \d+ events\/s: passed$/,
@@ -32,10 +32,11 @@ describe('npm run sim', () => {
     expect(perScenario[2]).toMatch(/^causal: 1 seeds, .*: passed$/);
     expect(perScenario[3]).toMatch(/^causal-restart: 1 seeds, .*: passed$/);
     expect(perScenario[4]).toMatch(/^causal-copy: 1 seeds, .*: passed$/);
-    expect(perScenario[5]).toMatch(/^log: 1 seeds, .*: passed$/);
-    expect(perScenario[6]).toMatch(/^toystore: 1 seeds, .*: passed$/);
-    expect(perScenario[7]).toMatch(/^log-restored: 1 seeds, .*: passed$/);
-    expect(perScenario[8]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
+    expect(perScenario[5]).toMatch(/^causal-merge: 1 seeds, .*: passed$/);
+    expect(perScenario[6]).toMatch(/^log: 1 seeds, .*: passed$/);
+    expect(perScenario[7]).toMatch(/^toystore: 1 seeds, .*: passed$/);
+    expect(perScenario[8]).toMatch(/^log-restored: 1 seeds, .*: passed$/);
+    expect(perScenario[9]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
   });
 
   it('reports a failure with the end of its trace, its cause and a replay command', async () => {

@@ -145,14 +145,6 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     to: 'own',
   },
   {
-    name: 'unmarked-merge',
-    bug: 'a write outlives a collected delete at one replica, and the others are not told',
-    foundBy: 'equal vectors, equal states',
-    file: 'core/snapshots/merge.ts',
-    from: 'if (needsMark) {',
-    to: 'if (false) {',
-  },
-  {
     name: 'groups-stay-apart',
     bug: 'a replica that has a peer never asks another to admit it',
     foundBy: 'convergence',
@@ -226,5 +218,16 @@ export const causalCopyMutants: readonly CausalStoreMutant[] = [
     file: 'core/membership/departures.ts',
     from: 'hasMoved && !namesMember',
     to: 'false',
+  },
+];
+
+export const causalMergeMutants: readonly CausalStoreMutant[] = [
+  {
+    name: 'unmarked-merge',
+    bug: 'a write outlives a collected delete at one replica, and the others are not told',
+    foundBy: 'equal vectors, equal states',
+    file: 'core/snapshots/merge.ts',
+    from: 'if (needsMark) {',
+    to: 'if (false) {',
   },
 ];

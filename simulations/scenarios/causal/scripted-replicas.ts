@@ -8,14 +8,20 @@ export function startReplicas(
   simulation: Simulation,
   open: typeof openCausalStore,
   names: readonly string[],
+  onCollected: (collector: SimulatedCausalReplica) => void = () => {},
 ): SimulatedCausalReplica[] {
   const list = names.map((name) => `${name}:${causalReplicaPort}`);
   const checker = new ReplicasChecker();
   const shared = { simulation, list, checker, open, buffers: undefined, hasSlowDisk: false };
-  const ignored = { onWrite: () => {}, onCollected: () => {} };
-  return names.map(
-    (name) => new SimulatedCausalReplica({ ...shared, ...ignored, machine: simulation.host(name) }),
-  );
+  return names.map((name) => {
+    const replica: SimulatedCausalReplica = new SimulatedCausalReplica({
+      ...shared,
+      machine: simulation.host(name),
+      onWrite: () => {},
+      onCollected: () => onCollected(replica),
+    });
+    return replica;
+  });
 }
 
 export function numberedNames(prefix: string, count: number): string[] {
