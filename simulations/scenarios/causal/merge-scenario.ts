@@ -11,8 +11,8 @@ const partitionMsMax = 5_000;
 
 /**
  * A removed replica writes a key, which the members then delete. It returns through the first member that has
- * collected the tombstone, while the others may still hold it. All must end with the same state. Random faults
- * reach this moment only once in thousands of runs.
+ * collected the tombstone, while the others may still hold it. All must end with the same state. Random
+ * faults reach this moment only once in thousands of runs.
  */
 export function causalMergeScenario(mutant?: CausalStoreMutant): Scenario {
   const load = causalStoreLoader(mutant);
