@@ -9,7 +9,6 @@ import { OrderBook } from './core/book.ts';
 import type { OrderEnvironment } from './environment.ts';
 import { bookCompletenessOf } from './known-orders.ts';
 import { limits } from './limits.ts';
-import { withholdPricesFromOlderReplicas } from './older-replicas.ts';
 import { OrderReplica } from './order-replica.ts';
 import { peersOf } from './peers.ts';
 import { addReplicationRoutes } from './replication-routes.ts';
@@ -45,7 +44,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
       context.host.messages?.track('orders', () => (isBookComplete() ? book.orders.length : null));
 
       const peers = peersOf(log, context);
-      const stock = withholdPricesFromOlderReplicas(catalogClient(context), book, peers);
+      const stock = catalogClient(context);
       const onDisagreement = (found: StoreDisagreement): void => logDisagreement(context, found);
       replica = new OrderReplica({ clock: context.host.clock, catalog: stock, log, book, onDisagreement });
 

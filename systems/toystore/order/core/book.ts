@@ -52,11 +52,6 @@ export class OrderBook implements StateMachine {
     return this.#orders.list();
   }
 
-  /** Whether any order has a price. */
-  get hasPrices(): boolean {
-    return this.#orders.hasPrices;
-  }
-
   /** The toys of all kinds that were ordered. */
   get unitsOrdered(): number {
     return this.#orders.units;
@@ -96,7 +91,6 @@ export class OrderBook implements StateMachine {
       lastRequest: this.#lastRequest,
       open: [...this.#open.values()],
       orders: this.#orders.list(),
-      hasPrices: this.hasPrices,
       names: this.#orders.list().names.slice(),
       keys: this.#keys.pages(),
     });

@@ -66,12 +66,7 @@ export class OrderTable {
   readonly #places = new Map<string, number>();
   readonly #pages: Page[] = [];
   #length = 0;
-  #hasPrices = false;
   #units = 0;
-
-  get hasPrices(): boolean {
-    return this.#hasPrices;
-  }
 
   /** The sum of all quantities. */
   get units(): number {
@@ -94,7 +89,6 @@ export class OrderTable {
     page.names[at] = this.#placeOf(name);
     page.quantities[at] = quantity;
     page.prices[at] = price ?? Number.NaN;
-    this.#hasPrices ||= price !== undefined;
     this.#units += quantity;
     return number;
   }

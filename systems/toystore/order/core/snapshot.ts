@@ -28,7 +28,6 @@ export interface OrderBookSnapshot {
   readonly lastRequest: number;
   readonly open: readonly UnresolvedPurchase[];
   readonly orders: OrderList;
-  readonly hasPrices: boolean;
   readonly names: readonly string[];
   /** The idempotency keys of each page of orders, or undefined for a page whose keys were evicted. */
   readonly keys: readonly (Uint8Array | undefined)[];
@@ -46,7 +45,7 @@ export interface OrderBookSnapshotVisitor {
   ): void;
 }
 
-/** A book without prices keeps the first version, so that a replica of 0.5.0 can catch up from it. */
+/** The first version is only read. */
 const versions = { withoutPrices: 1, withPrices: 2 } as const;
 const { pageOrders, partRecords } = limits;
 
@@ -61,9 +60,9 @@ export function encodeOrderBookSnapshotChunks(contents: OrderBookSnapshot): () =
 }
 
 function* partsOf(contents: OrderBookSnapshot): Generator<Uint8Array> {
-  const { offset, lastRequest, open, orders, hasPrices, names } = contents;
+  const { offset, lastRequest, open, orders, names } = contents;
   const writer = new ByteWriter();
-  writer.u8(hasPrices ? versions.withPrices : versions.withoutPrices);
+  writer.u8(versions.withPrices);
   for (const number of [offset, lastRequest, names.length, open.length, orders.length])
     writer.varint(number);
   yield writer.take();
@@ -134,7 +133,7 @@ function readRequests(reader: ByteReader, to: OrderBookSnapshotVisitor): void {
 }
 
 function writeOrders(writer: ByteWriter, contents: OrderBookSnapshot, from: number): void {
-  const { orders, hasPrices } = contents;
+  const { orders } = contents;
   const keys = contents.keys[from / pageOrders];
   writer.u8(keys === undefined ? 0 : 1);
   const end = Math.min(from + pageOrders, orders.length);
@@ -143,7 +142,7 @@ function writeOrders(writer: ByteWriter, contents: OrderBookSnapshot, from: numb
     writer.varint(orders.quantityAt(number));
 
     const price = orders.priceAt(number);
-    if (hasPrices) writer.u8(price === undefined ? 0 : 1);
+    writer.u8(price === undefined ? 0 : 1);
     if (price !== undefined) writePrice(writer, price);
 
     const at = (number - from) * idempotencyDigestBytes;
