@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { CommandContext, SystemCommand, SystemLoad } from 'holdfast/topology';
-import type { Order, Product } from './front-end/contract.ts';
+import type { Order } from './front-end/contract.ts';
 import { loadTestCliOptions } from './load/settings.ts';
+import type { Product } from './product.ts';
 
 /** `holdfast toystore toys`: the catalog as customers see it. */
 export const listToysCommand: SystemCommand = {

@@ -1,6 +1,6 @@
 import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
-import type { Product } from '../../../systems/toystore/catalog/core/entries.ts';
+import type { Product } from '../../../systems/toystore/product.ts';
 import type { OperatorPlan } from '../log/operator-plan.ts';
 
 const toyPrice = 15.99;

@@ -171,7 +171,8 @@ class ToystoreSubject implements Subject {
       ordered.set(name, (ordered.get(name) ?? 0) + quantity);
     }
     for (const holding of must(this.#catalog.holdings, 'the catalog')) {
-      const { name, taken, released } = holding;
+      const { taken, released } = holding;
+      const { name } = holding.product;
       const sold = ordered.get(name) ?? 0;
       if (taken - released !== sold)
         return `Stock: ${taken - released} of ${name} are taken, ${sold} ordered`;

@@ -1,7 +1,8 @@
 import type { Host, Timer } from 'holdfast/host';
 import type { Journal } from 'holdfast/journal';
 import { must } from 'holdfast/std';
-import type { Product, ProductQuantity, RequestId, StockLedgerEntry } from './core/entries.ts';
+import type { Product } from '../product.ts';
+import type { ProductQuantity, ProductSource, RequestId, StockLedgerEntry } from './core/entries.ts';
 import type { Order, ReservationDecision, StockLedger } from './core/ledger.ts';
 import { quantityLeft, Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
@@ -61,7 +62,7 @@ export class Catalog {
 
   constructor(parts: CatalogDependencies) {
     this.#parts = parts;
-    this.#visible = new Stock(parts.ledger.stock.holdings);
+    this.#visible = new Stock(parts.ledger.stock);
     this.#restocking = this.#restockLater();
   }
 
@@ -87,20 +88,24 @@ export class Catalog {
     this.#settle(this.#parts.ledger.withdraw(pieces), done);
   }
 
-  /** Adds new products, and sets the prices of known ones. */
-  list(products: readonly Product[], done: (failure: Unwritten | undefined) => void): void {
-    this.#settle({ verdict: undefined, entry: { kind: 'listed', products } }, done);
+  /** Adds new products, and sets the fields of known ones. */
+  list(
+    products: readonly Product[],
+    source: ProductSource,
+    done: (failure: Unwritten | undefined) => void,
+  ): void {
+    this.#settle({ verdict: undefined, entry: { kind: 'listed', products, source } }, done);
   }
 
   /** The current price of a product whose stock was just taken. */
   priceOf(name: string): number {
-    return must(this.#visible.of(name), 'a product that was taken').price;
+    return must(this.#visible.of(name), 'a product that was taken').product.price;
   }
 
   /** The quantities that readers see of the first products, by name. */
   quantities(countMax: number): Record<string, number> {
     const first = this.#visible.holdings.slice(0, countMax);
-    return Object.fromEntries(first.map((product) => [product.name, quantityLeft(product)]));
+    return Object.fromEntries(first.map((holding) => [holding.product.name, quantityLeft(holding)]));
   }
 
   /** Applies `pick` to the visible stock, without waiting for the disk. */

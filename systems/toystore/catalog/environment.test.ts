@@ -13,7 +13,13 @@ describe("the catalog's environment", () => {
 
   it('sets every option from its variable', () => {
     const variables = { DATA_DIR: '/d', RESTOCK_MS: '50', CATALOG_CSV: '/c.csv', ACCEPT_LOSS: 'on' };
-    const said = { folder: '/d', restockMs: 50, productsFile: '/c.csv', acceptsLoss: true };
+    const said = {
+      folder: '/d',
+      restockMs: 50,
+      productsFile: '/c.csv',
+      productSource: 'own',
+      acceptsLoss: true,
+    };
     expect(readCatalogEnvironment(variables)).toEqual(said);
     expect(readCatalogEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
     expect(readCatalogEnvironment({ HOLDFAST_INSTANCE: 'c-1' }).folder).toBe('.holdfast/data/c-1');

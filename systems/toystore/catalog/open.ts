@@ -7,8 +7,9 @@ import {
   type Replay,
 } from 'holdfast/journal';
 import { HoldfastError, MalformedBytes, type Observe } from 'holdfast/std';
+import type { Product } from '../product.ts';
 import { Catalog, type CatalogDependencies } from './catalog.ts';
-import type { Product, StockLedgerEntry } from './core/entries.ts';
+import type { ProductSource, StockLedgerEntry } from './core/entries.ts';
 import { StockLedger } from './core/ledger.ts';
 import { limits } from './limits.ts';
 import { applyStockLedgerSnapshotChunk, decodeStockLedgerEntry, encodeStockLedgerEntry } from './wire.ts';
@@ -19,6 +20,8 @@ export interface CatalogOptions extends Pick<CatalogDependencies, 'restockMs' | 
   readonly folder: string | undefined;
   /** Returns the initial products. It is called only at the very first start. */
   readonly products: () => readonly Product[];
+  /** Where `products` come from. */
+  readonly productSource?: ProductSource;
   /** Whether to open a journal that has lost acknowledged records. */
   readonly acceptsLoss?: boolean | undefined;
   readonly segmentBytes?: number | undefined;
@@ -46,7 +49,7 @@ export type OpenedCatalog =
 export function openCatalog(options: CatalogOptions, done: (opened: OpenedCatalog) => void): void {
   if (options.folder === undefined) {
     const ledger = new StockLedger();
-    ledger.enter({ kind: 'opened', products: options.products() });
+    ledger.enter(firstEntry(options));
     const catalog = new Catalog({ ...options, ledger, journal: undefined });
     options.host.clock.setTimer(0, () => done({ ok: true, catalog, damage: [] }));
     return;
@@ -67,6 +70,10 @@ export function openCatalog(options: CatalogOptions, done: (opened: OpenedCatalo
       done({ ok: false, message: `${opened.message} ${advice}` });
     }
   });
+}
+
+function firstEntry({ products, productSource }: CatalogOptions): StockLedgerEntry {
+  return { kind: 'opened', products: products(), source: productSource };
 }
 
 type Attempt = OpenedCatalog & { readonly failure?: OpenFailure };
@@ -108,7 +115,7 @@ function openWith(
     // This is the first start, so the products become the first entry.
     let entry: StockLedgerEntry;
     try {
-      entry = { kind: 'opened', products: options.products() };
+      entry = firstEntry(options);
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
       return fail(error.message);

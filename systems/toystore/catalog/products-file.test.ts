@@ -35,6 +35,12 @@ describe('the list of toys', () => {
     ['formatted numbers', `${head}\nPokémon,"$1,299.50 ","1,000"`],
     ['floating-point numbers', `${head}\nPokémon,1299.5000000000002,1.00E+03`],
     ['full-width digits', `${head}\nPokémon,１２９９．５,１０００`],
+    ['a heading in cents', 'name,Price (in cents),quantity (pcs)\nPokémon,129950,1000'],
+    ['a cent sign in the heading', 'name,price ¢,quantity\nPokémon,129950,1000'],
+    ['a price in cents', `${head}\nPokémon,129950¢,1000 pcs`],
+    ['a full-width cent sign', `${head}\nPokémon,129950￠,1000`],
+    ['dollars under a heading in cents', 'name,price (cents),quantity\nPokémon,$1299.50,1000'],
+    ['a currency as a code and as a sign', 'name,price (USD),quantity\nPokémon,$1299.50,1000'],
     ['a separator hint', 'sep=;\nname;price;quantity\nPokémon;1299.5;1000'],
     ['a PowerShell type line', `#TYPE System.Object\n${head}\nPokémon,1299.5,1000`],
     ['a title, empty rows and columns', `Toys,,,\n,,,\n,${head},\n\n,Pokémon,1299.5,1000,\n,,,\n \n`],
@@ -77,6 +83,17 @@ describe('the list of toys', () => {
     ['Tux,1,1', 'its first line must be'],
     [head, 'it has 0 toys'],
     [`${head},price\nTux,1,1,2`, 'line 1 has the column price twice.'],
+    ['name,price ($000),quantity\nTux,1,1', 'line 2 has the price "1" in the unknown unit "$000"'],
+    ['name,price,quantity (dozens)\nTux,1,1', 'in the unknown unit "dozens"'],
+    [`${head}\nTux,$1,1\nUno,1 €,1`, 'line 3 has the price "1 €" in €, after a price in $'],
+    [`${head}\nTux,1 USD,1\nUno,1 CAD,1`, 'write all prices in one currency'],
+    [`${head}\nTux,1,1\nname,price (cents),quantity\nUno,50,1`, 'line 3 has'],
+    [`${head},notes\nTux,1,299.00,100,`, 'line 2 has 1,299.00, which can be one number or two fields'],
+    [`${head},notes\nTux,$1,299.00,100`, 'line 2 has $1,299.00, which can be'],
+    [`${head},notes\nUno,1,1\nTux,15,99,100`, 'line 3 has 15,99, which can be'],
+    [`${head},notes\nTux,1.50,1,000,`, 'line 2 has 1,000, which can be'],
+    ['name,quantity,price,notes\nTux,5,1,299.00', 'line 2 has 1,299.00, which can be'],
+    ['name,cost,price,quantity,notes\nTux,1,100.00,1500,7,', 'line 2 has 1,100.00, which can be'],
     [`Toys\n${head}\nTux,1,1\n\nTux ,1,1`, 'line 5 has "Tux" for the second time.'],
     ...[
       [',1,1', 'a name of 0 characters'],
@@ -87,10 +104,23 @@ describe('the list of toys', () => {
       ['Tux,-1,1', 'the price "-1"'],
       ['Tux,1,1.5', 'the quantity "1.5"'],
       ['Tux,15,99,1', 'more fields than the header'],
+      ['Tux,50.5¢,1', 'the price "50.5¢": it must be a whole number of cents'],
+      ['Tux,50 GBX,1', 'the price "50 GBX" in the unknown unit "GBX"'],
+      ['Tux,1,5 DOZ', 'the quantity "5 DOZ" in the unknown unit "DOZ"'],
+      ['Tux,1,$5', 'the quantity "$5" in the unknown unit "$"'],
       ['"Tux,1,1', 'a quote that does not end'],
     ].map(([line, why]) => [`${head}\nUno,1,1\n${line}\nClue,1,1`, `line 3 has ${why}`] as const),
   ])('the product list is refused: %j', (text, words) => {
     expect(() => read(text)).toThrow(words);
+  });
+
+  it.each([
+    `${head},age\nTux,5,100,3`,
+    `${head}\nTux,5,100,`,
+    `${head}\nTux,5,100.00`,
+    `${head},notes\nTux,5,100,new,`,
+  ])('neighbouring numbers stay apart in %j', (text) => {
+    expect(read(text)).toEqual([{ name: 'Tux', price: 5, quantity: 100 }]);
   });
 
   it('throws when the product list file does not exist', () => {

@@ -1,16 +1,20 @@
 import { readFileSync } from 'node:fs';
 import { decodeTextFile, HoldfastError } from 'holdfast/std';
 import { csvField, unescapeCsvFormula } from '../csv.ts';
-import type { Product } from './core/entries.ts';
-import { type CsvRow, readCsvTable } from './csv-table.ts';
+import { Product } from '../product.ts';
+import { assertOneCurrency, type Cell, cellOf, fieldOf, priceOf, quantityOf, rowError } from './cells.ts';
+import { type CsvRow, type CsvTable, readCsvTable } from './csv-table.ts';
 import { limits } from './limits.ts';
+import { assertNoSplitNumbers } from './split-numbers.ts';
 import { type DecimalMark, decimalMarkOf, parseLocaleNumberCandidates } from './written-number.ts';
 
-const columns = ['name', 'price', 'quantity'] as const;
-type Row = CsvRow<(typeof columns)[number]>;
+const requiredColumns = ['name', 'price', 'quantity'];
+/** The fields that were added to the schema of a toy. */
+const addedFields = Object.entries(Product.shape).filter(([column]) => !requiredColumns.includes(column));
+const addedColumns = addedFields.map(([column]) => column);
 
 /**
- * Reads the toys of a CSV file with the columns name, price and quantity. `warn` is called if the encoding
+ * Reads the toys of a CSV file with a column for each field of a toy. `warn` is called if the encoding
  * had to be guessed. Throws `invalid_argument` with the line and the cause.
  */
 export function parseProductsCsv(
@@ -20,7 +24,7 @@ export function parseProductsCsv(
 ): Product[] {
   try {
     const { text, encoding, isGuessed } = decodeTextFile(bytes);
-    const products = productsOf(readCsvTable(text, columns).filter((row) => !isComment(row)));
+    const products = productsOf(readCsvTable(text, requiredColumns, addedColumns));
     if (isGuessed) warn?.(`${file} is not UTF-8 and was read as ${encoding}: check the names of the toys.`);
     return products;
   } catch (error) {
@@ -30,62 +34,61 @@ export function parseProductsCsv(
 }
 
 /** Whether a row is a comment. It must also lack a quantity, because a toy's name may start with `#` too. */
-const isComment = ({ cells }: Row): boolean =>
-  cells.name.startsWith('#') && parseLocaleNumberCandidates(cells.quantity).length === 0;
+const isComment = ({ cells: { name = '', quantity = '' } }: CsvRow): boolean =>
+  name.startsWith('#') && parseLocaleNumberCandidates(quantity).length === 0;
 
-function productsOf(all: readonly Row[]): Product[] {
-  const mark = decimalMarkOf(all.flatMap(({ cells }) => [cells.price, cells.quantity]));
+function productsOf(table: CsvTable): Product[] {
+  const all = table.rows.filter((row) => !isComment(row));
+  const mark = decimalMarkOf(all.flatMap(({ cells: { price = '', quantity = '' } }) => [price, quantity]));
   const rows = endsWithTotal(all, mark) ? all.slice(0, -1) : all;
   if (rows.length === 0 || rows.length > limits.productsMax) {
     throw new Error(`it has ${rows.length} toys; 1 to ${limits.productsMax} are possible.`);
   }
+
+  const cellAt = (row: CsvRow, column: string): Cell =>
+    cellOf(row, column, table.columns.get(column)?.unit ?? '', mark);
   const names = new Set<string>();
-  return rows.map((row) => {
-    if (row.isTooLong) throw problem(row, 'more fields than the header: quote a field that has a comma');
-    const name = unescapeCsvFormula(row.cells.name.replaceAll('\u200b', '').trim()).normalize('NFC');
-    if (name === '' || name.length > limits.nameCharactersMax) {
-      throw problem(
-        row,
-        `a name of ${name.length} characters; 1 to ${limits.nameCharactersMax} are possible`,
-      );
-    }
-    if (names.has(name)) throw problem(row, `${JSON.stringify(name)} for the second time`);
+  const products = rows.map((row) => {
+    if (row.isTooLong) throw rowError(row, 'more fields than the header: quote a field that has a comma');
+
+    const name = nameOf(row);
+    if (names.has(name)) throw rowError(row, `${JSON.stringify(name)} for the second time`);
     names.add(name);
-    return { name, price: numberOf(row, 'price', mark), quantity: numberOf(row, 'quantity', mark) };
+
+    const price = priceOf(cellAt(row, 'price'));
+    const quantity = quantityOf(cellAt(row, 'quantity'));
+    const added = addedFields
+      .map(([column, schema]) => [column, fieldOf(cellAt(row, column), schema)])
+      .filter(([, value]) => value !== undefined);
+    return { name, price, quantity, ...Object.fromEntries(added) };
   });
+
+  assertNoSplitNumbers(table, rows);
+  assertOneCurrency(rows.map((row) => cellAt(row, 'price')));
+  return products;
+}
+
+function nameOf(row: CsvRow): string {
+  const { name: written = '' } = row.cells;
+  const name = unescapeCsvFormula(written.replaceAll('\u200b', '').trim()).normalize('NFC');
+  if (name !== '' && name.length <= limits.nameCharactersMax) return name;
+  throw rowError(row, `a name of ${name.length} characters; 1 to ${limits.nameCharactersMax} are possible`);
 }
 
 /** Whether the last row is a spreadsheet's total of the other rows. */
-function endsWithTotal(rows: readonly Row[], mark: DecimalMark | undefined): boolean {
+function endsWithTotal(rows: readonly CsvRow[], mark: DecimalMark | undefined): boolean {
   if (rows.length < 2 || !/^(grand )?(totals?|sum):?$/i.test(rows.at(-1)?.cells.name ?? '')) return false;
-  const quantities = rows.map(({ cells }) => parseLocaleNumberCandidates(cells.quantity, mark)[0] ?? 0);
+  const quantities = rows.map(
+    ({ cells }) => parseLocaleNumberCandidates(cells.quantity ?? '', mark)[0] ?? 0,
+  );
   return quantities.pop() === quantities.reduce((sum, quantity) => sum + quantity, 0);
 }
 
-const numbers = {
-  price: { scale: 100, form: 'a number such as 15.99, with at most two decimals' },
-  quantity: { scale: 1, form: 'a whole number such as 100' },
-} as const;
-
-function numberOf(row: Row, column: 'price' | 'quantity', mark: DecimalMark | undefined): number {
-  const { scale, form } = numbers[column];
-  const found = `the ${column} ${JSON.stringify(row.cells[column].slice(0, 40))}`;
-  const [number = Number.NaN, other] = parseLocaleNumberCandidates(row.cells[column], mark);
-  if (other !== undefined) {
-    throw problem(row, `${found}, which can mean ${number} or ${other}: write it as one of these`);
-  }
-  // Rounding removes only floating-point noise, such as that of 15.990000000000002.
-  const rounded = Math.round(number * scale) / scale;
-  if (Math.abs(number - rounded) < 1e-6 && rounded < 1e9) return rounded;
-  throw problem(row, `${found}: it must be ${form}, from 0 to 999999999`);
-}
-
-const problem = ({ line }: Row, what: string): Error => new Error(`line ${line} has ${what}.`);
-
 /** Writes the products in the form that `parseProductsCsv` reads. */
-export function productsToCsv(products: readonly Product[]): string {
-  const lines = products.map(({ name, price, quantity }) => `${csvField(name)},${price},${quantity}\n`);
-  return `${columns.join()}\n${lines.join('')}`;
+export function productsToCsv(products: readonly Readonly<Record<string, unknown>>[]): string {
+  const columns = [...requiredColumns, ...addedColumns];
+  const rows = products.map((product) => columns.map((column) => csvField(String(product[column] ?? ''))));
+  return [columns, ...rows].map((fields) => `${fields.join()}\n`).join('');
 }
 
 /** Throws `invalid_argument`, also when the file cannot be read. */

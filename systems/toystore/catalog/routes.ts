@@ -10,6 +10,7 @@ import {
 } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
 import { errorResponse, purchaseRefusalResponses } from '../errors.ts';
+import type { Product } from '../product.ts';
 import { dataResponse, routeEndings, withTrailingSlashes } from '../routes.ts';
 import { priceHeader, settledHeader, unitsTakenHeader } from '../wire.ts';
 import type { Catalog, StockReservationResult } from './catalog.ts';
@@ -125,15 +126,17 @@ function read<Found>(catalog: Catalog, pick: (stock: Stock) => Found): Promise<F
   return new Promise((resolve) => catalog.read(pick, resolve));
 }
 
-const productOf = (holding: StockedProduct) => {
-  return { name: holding.name, price: holding.price, quantity: quantityLeft(holding) };
-};
+const productOf = (holding: StockedProduct): Product => ({
+  ...holding.product,
+  quantity: quantityLeft(holding),
+});
 
 const productsOf = (stock: Stock) => stock.holdings.map(productOf);
 
 /** Returns a product's stock movements. */
 const accountOf = (holding: StockedProduct) => {
-  const { name, quantity: initial, restocked, taken, released, withdrawn } = holding;
+  const { product, restocked, taken, released, withdrawn } = holding;
+  const { name, quantity: initial } = product;
   return { name, initial, restocked, taken, released, withdrawn, left: quantityLeft(holding) };
 };
 

@@ -12,9 +12,9 @@ import { HoldfastError, must, toAll } from 'holdfast/std';
 import { countEvents } from 'holdfast/telemetry';
 import { errorBody } from '../errors.ts';
 import { acceptForms } from '../forms.ts';
+import type { Product } from '../product.ts';
 import type { Catalog } from './catalog.ts';
 import { logCatalogEvents } from './catalog-log.ts';
-import type { Product } from './core/entries.ts';
 import type { CatalogEnvironment } from './environment.ts';
 import { applyFileEdits } from './file-edits.ts';
 import { limits } from './limits.ts';
@@ -82,7 +82,7 @@ async function open(
   if (!opened.ok) throw new HoldfastError('failed_precondition', opened.message);
   for (const damage of opened.damage) log.error({ status: 'damaged', error: `${damage} ${damageAdvice}` });
 
-  await applyFileEdits(opened.catalog, { path, read: products }, log);
+  await applyFileEdits(opened.catalog, { path, source: environment.productSource, read: products }, log);
   return opened.catalog;
 }
 

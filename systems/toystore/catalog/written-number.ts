@@ -2,18 +2,26 @@
 
 export type DecimalMark = '.' | ',';
 
-const currency = /^(?:[A-Z]{0,2}\p{Sc}|[A-Z]{3})\s*|\s*(?:\p{Sc}|[A-Z]{3})$/u;
+/** A sign such as `US$` or a code such as `EUR` in front of the digits, or a sign or a word behind them. */
+const unit = /^(?:[A-Z]{0,2}\p{Sc}|[A-Z]{3})(?=\s*[+\d.,])|(?<=[\d.,]\s*)(?:[A-Z]{0,2}\p{Sc}|\p{L}+)$/u;
 
 const patterns = {
   '.': /^\+?(\d*|[1-9]\d{0,2}(?:[,\s'’]\d{3})+)(?:\.(\d*))?(E[+-]\d+)?$/,
   ',': /^\+?(\d*|[1-9]\d{0,2}(?:[.\s'’]\d{3})+)(?:,(\d*))?(E[+-]\d+)?$/,
 } as const;
 
+/** Replaces full-width digits and signs. */
+const narrowed = (text: string): string => text.replace(/[！-～￠-￦]/g, (wide) => wide.normalize('NFKC'));
+
+/** Returns the unit that is written beside a number, or an empty text. The other functions ignore it. */
+export function unitOf(text: string): string {
+  return unit.exec(narrowed(text))?.[0] ?? '';
+}
+
 /** Returns undefined if `text` is not a non-negative number with this decimal mark. */
 function numberWith(text: string, mark: DecimalMark): number | undefined {
-  const ascii = text.replace(/[！-～]/g, (wide) => wide.normalize('NFKC'));
   const [, whole = '', fraction = '', exponent = ''] =
-    patterns[mark].exec(ascii.replace(currency, '')) ?? [];
+    patterns[mark].exec(narrowed(text).replace(unit, '').trim()) ?? [];
   if (whole === '' && fraction === '') return undefined;
   return Number(`0${whole.replace(/\D/g, '')}.${fraction}0${exponent}`);
 }

@@ -3,7 +3,7 @@ import { type CallResponse, currentContext } from 'holdfast/calls';
 import { after } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
 import { catalogServiceName } from '../addresses.ts';
-import type { Product } from './contract.ts';
+import type { Product } from '../product.ts';
 import { limits } from './limits.ts';
 
 /** Reads a product from the catalog. Resolves to undefined if it does not exist. */

@@ -1,5 +1,6 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
+import { Product } from '../product.ts';
 
 const wrongQuantity = 'quantity must be a whole number, 1 or more';
 
@@ -33,9 +34,6 @@ export const OrderNumber = z
   .transform((text) =>
     /^\d+$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : Number.NaN,
   );
-
-const Product = z.object({ name: z.string(), price: z.number(), quantity: z.int() });
-export type Product = z.infer<typeof Product>;
 
 const Order = z.object({
   number: z.int(),

@@ -2,8 +2,8 @@ import { Cache, InvalidationFeed } from 'holdfast/cache';
 import type { ServiceContext } from 'holdfast/service';
 import { toAll } from 'holdfast/std';
 import { countEvents, watchCache } from 'holdfast/telemetry';
+import type { Product } from '../product.ts';
 import { fetchProduct, fetchProducts } from './catalog.ts';
-import type { Product } from './contract.ts';
 import { logInvalidationFeedEvents } from './feed-log.ts';
 
 /** The key of the full product list, which has a cache of its own. */

@@ -1,5 +1,5 @@
 import { until } from 'holdfast/service/testing';
-import type { Product } from '../front-end/contract.ts';
+import type { Product } from '../product.ts';
 import type { ConfirmedOrder, RecordingTestCustomers } from './customers.ts';
 import type { ToystoreUnderTest } from './toystore.ts';
 

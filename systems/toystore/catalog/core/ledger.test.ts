@@ -1,5 +1,6 @@
 import { Prng } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
+import type { Product } from '../../product.ts';
 import { limits } from '../limits.ts';
 import { describeReservationDecision, randomOrder, StockLedgerModel } from '../testing/model.ts';
 import {
@@ -8,7 +9,7 @@ import {
   decodeStockLedgerEntry,
   encodeStockLedgerEntry,
 } from '../wire.ts';
-import type { Product, RequestId } from './entries.ts';
+import type { RequestId } from './entries.ts';
 import { type ReservationDecision, StockLedger } from './ledger.ts';
 import { quantityLeft } from './stock.ts';
 

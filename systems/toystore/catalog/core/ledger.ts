@@ -1,5 +1,5 @@
 import type { ProductQuantity, RequestId, ReservationOutcome, StockLedgerEntry } from './entries.ts';
-import { quantityLeft, Stock } from './stock.ts';
+import { quantityLeft, Stock, type StockSnapshot } from './stock.ts';
 import { ReservationOutcomes } from './verdicts.ts';
 
 export interface Order {
@@ -19,6 +19,11 @@ export interface ReservationDecision {
   readonly entry?: StockLedgerEntry;
 }
 
+/** A snapshot is the stock, followed by any number of parts with verdicts. */
+export type SnapshotPart =
+  | ({ readonly kind: 'stock'; readonly settledBelow: number } & StockSnapshot)
+  | { readonly kind: 'verdicts'; readonly verdicts: readonly (readonly [RequestId, ReservationOutcome])[] };
+
 const settled: ReservationDecision = { verdict: { kind: 'settled' } };
 
 /**
@@ -32,7 +37,7 @@ export class StockLedger {
   readonly stock: Stock;
   readonly verdicts: ReservationOutcomes;
 
-  constructor(stock = new Stock([]), verdicts = new ReservationOutcomes()) {
+  constructor(stock = new Stock({ holdings: [] }), verdicts = new ReservationOutcomes()) {
     this.stock = stock;
     this.verdicts = verdicts;
   }
@@ -66,7 +71,7 @@ export class StockLedger {
     return this.stock.holdings.flatMap((holding) => {
       const left = quantityLeft(holding);
       if (left > few) return [];
-      return [{ kind: 'restocked', pieces: { name: holding.name, quantity: full - left } }];
+      return [{ kind: 'restocked', pieces: { name: holding.product.name, quantity: full - left } }];
     });
   }
 
@@ -95,7 +100,7 @@ export class StockLedger {
     const holding = this.stock.of(name);
     if (holding === undefined) return { kind: 'refused', why: 'unknown-product' };
     if (quantityLeft(holding) < quantity) return { kind: 'refused', why: 'not-enough-stock' };
-    return { kind: 'taken', pieces: { name: holding.name, quantity } };
+    return { kind: 'taken', pieces: { name: holding.product.name, quantity } };
   }
 
   #isSettled(id: RequestId, below: number): boolean {

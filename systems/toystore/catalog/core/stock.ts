@@ -1,8 +1,11 @@
 import { assert, must } from 'holdfast/std';
-import type { Product, ProductQuantity, StockLedgerEntry } from './entries.ts';
+import type { Product } from '../../product.ts';
+import type { Listing, ProductQuantity, ProductSource, StockLedgerEntry } from './entries.ts';
 
 /** A product with its stock counters. */
-export interface StockedProduct extends Product {
+export interface StockedProduct {
+  /** Its quantity is the initial stock. */
+  readonly product: Product;
   readonly restocked: number;
   readonly taken: number;
   /** The number of units that were reserved and then released. */
@@ -11,20 +14,27 @@ export interface StockedProduct extends Product {
   readonly withdrawn: number;
 }
 
+export interface StockSnapshot {
+  readonly holdings: readonly StockedProduct[];
+  readonly source?: ProductSource | undefined;
+}
+
 const noMovements = { restocked: 0, taken: 0, released: 0, withdrawn: 0 } as const;
 
-export function quantityLeft({ quantity, restocked, taken, released, withdrawn }: StockedProduct): number {
-  return quantity + restocked + released - taken - withdrawn;
+export function quantityLeft({ product, restocked, taken, released, withdrawn }: StockedProduct): number {
+  return product.quantity + restocked + released - taken - withdrawn;
 }
 
 /** The products in their original order. Invariant: no product's stock is negative. */
 export class Stock {
   readonly #holdings = new Map<string, StockedProduct>();
   #unitsTaken = 0;
+  #source: ProductSource | undefined;
 
-  constructor(holdings: readonly StockedProduct[]) {
+  constructor({ holdings, source }: StockSnapshot) {
+    this.#source = source;
     for (const holding of holdings) {
-      this.#holdings.set(holding.name, holding);
+      this.#holdings.set(holding.product.name, holding);
       this.#unitsTaken += holding.taken - holding.released;
     }
   }
@@ -32,6 +42,11 @@ export class Stock {
   /** The units of all products that were reserved and not released. */
   get unitsTaken(): number {
     return this.#unitsTaken;
+  }
+
+  /** The file that was applied last, or undefined if the journal does not say. */
+  get source(): ProductSource | undefined {
+    return this.#source;
   }
 
   get holdings(): readonly StockedProduct[] {
@@ -46,10 +61,10 @@ export class Stock {
     switch (entry.kind) {
       case 'opened':
         assert(this.#holdings.size === 0, 'a ledger is opened once');
-        this.#list(entry.products);
+        this.#list(entry);
         return;
       case 'listed':
-        this.#list(entry.products);
+        this.#list(entry);
         return;
       case 'taken':
       case 'withdrawn':
@@ -61,10 +76,12 @@ export class Stock {
     }
   }
 
-  #list(products: readonly Product[]): void {
+  #list({ products, source }: Listing): void {
+    this.#source = source;
     for (const product of products) {
-      const holding = this.#holdings.get(product.name) ?? { ...product, ...noMovements };
-      this.#holdings.set(product.name, { ...holding, price: product.price });
+      const holding = this.#holdings.get(product.name) ?? { product, ...noMovements };
+      const { quantity } = holding.product;
+      this.#holdings.set(product.name, { ...holding, product: { ...product, quantity } });
     }
   }
 
