@@ -34,8 +34,8 @@ export const limits = {
   pageRetryAfterMs: 5_000,
   /** The minimum interval between updates to browser clients. */
   pageRestMs: 150,
-  /** A browser client with this many unread bytes is disconnected. */
-  pageQueueBytesMax: 256 * 1024,
+  /** A browser client with this many unread bytes is disconnected. The largest usual catalog fits in it. */
+  pageQueueBytesMax: 1024 * 1024,
   /**
    * How often the catalog is polled in case a notification was lost, and how often a browser client gets a
    * heartbeat.

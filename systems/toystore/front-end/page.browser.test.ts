@@ -152,6 +152,68 @@ it('retries a purchase with the same idempotency key after a lost response', asy
   expect(new Set(keys).size).toBe(1);
 });
 
+it('after a reload, Buy repeats a pending purchase with its key although the toy is sold out', async () => {
+  store.catalog.products.set('Kite', { price: 3, quantity: 2 });
+  await store.catalog.sell('Kite', 0);
+  const before = store.orders.orders.length;
+  const keys = [];
+  await page.route('**/orders', async (route) => {
+    keys.push(route.request().headers()['idempotency-key']);
+    if (keys.length === 1) {
+      await route.fetch();
+      await route.abort();
+    } else if (keys.length === 2) {
+      await route.fulfill({ status: 429, json: { error: { message: 'too many requests' } } });
+    } else await route.continue();
+  });
+  const buy = page.getByRole('button', { name: 'Buy Kite' });
+
+  await page.getByLabel('How many of Kite').fill('2');
+  await buy.click();
+  await card('Kite').getByText('The shop cannot be reached.').waitFor();
+  await store.catalog.sell('Kite', 2);
+
+  await page.reload();
+  await card('Kite').getByText('Your purchase of 2 is not confirmed yet.').waitFor();
+  await card('Kite').getByText('Sold out').waitFor();
+  expect(keys).toHaveLength(1);
+
+  await buy.click();
+  await card('Kite').getByText('Too many requests.').waitFor();
+  await page.reload();
+  await buy.click();
+  await card('Kite').getByText(`Bought: order ${before}.`).waitFor();
+  expect(keys).toEqual([keys[0], keys[0], keys[0]]);
+  expect(store.orders.orders.slice(before)).toEqual([{ number: before, name: 'Kite', quantity: 2 }]);
+
+  await page.reload();
+  await page.getByRole('button', { name: 'Sold out: Kite' }).waitFor();
+  expect(await card('Kite').locator('output').textContent()).toBe('');
+});
+
+it('keeps a purchase that was in flight during a reload, beside one of another quantity', async () => {
+  const keys = [];
+  await page.route('**/orders', async (route) => {
+    keys.push(route.request().headers()['idempotency-key']);
+    if (keys.length > 1) await route.continue();
+  });
+  const buy = page.getByRole('button', { name: 'Buy Tux' });
+  await buy.click();
+  await expect.poll(() => keys.length).toBe(1);
+
+  await page.reload();
+  await page.getByLabel('How many of Tux').fill('2');
+  await buy.click();
+  await page.locator('#bought').getByText('2 × Tux').waitFor();
+
+  await page.reload();
+  await card('Tux').getByText('Your purchase of 1 is not confirmed yet.').waitFor();
+  await buy.click();
+  await page.locator('#bought').getByText('1 × Tux').waitFor();
+  expect(keys[1]).not.toBe(keys[0]);
+  expect(keys[2]).toBe(keys[0]);
+});
+
 it('warns while the front end or the catalog is down, and recovers automatically', async () => {
   await store.frontEnd.kill();
   await page.getByText('The connection is lost.').waitFor();

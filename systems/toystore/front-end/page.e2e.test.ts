@@ -17,6 +17,7 @@ it.each([
   ['/', 'text/html; charset=utf-8'],
   ['/page/page.css', 'text/css; charset=utf-8'],
   ['/page/page.js', 'text/javascript; charset=utf-8'],
+  ['/page/pending.js', 'text/javascript; charset=utf-8'],
   ['/page/icon.svg', 'image/svg+xml'],
 ])('GET %s has an ETag and a same-origin content security policy', async (path, type) => {
   const first = await store.frontEnd.ask('GET', path);
@@ -40,7 +41,20 @@ it('the event stream sends the catalog, then changes, and ends when the service 
   const told = textOf(stream);
   await expect.poll(told).toMatch(/^data: \{"data":\[\{"name":"Tux","price":15.99,"quantity":100\}.*\n\n$/);
   await store.catalog.sell('Tux', 1);
-  await expect.poll(told).toMatch(/"quantity":99/);
+  await expect
+    .poll(told)
+    .toMatch(/\n\nevent: changed\ndata: \[\{"name":"Tux","price":15.99,"quantity":99\}\]\n\n$/);
+
+  const later = await open();
+  await expect
+    .poll(textOf(later))
+    .toMatch(/^data: \{"data":\[\{"name":"Tux","price":15.99,"quantity":99\},/);
+  later.destroy();
+
+  store.catalog.products.set('Drum', { price: 5, quantity: 2 });
+  await store.catalog.sell('Drum', 1);
+  await expect.poll(told).toMatch(/\n\ndata: \{"data":\[\{"name":"Tux".*"Drum".*\n\n$/);
+
   await store.catalog.stop();
   await expect.poll(told).toMatch(/event: away\ndata:\n\n$/);
   await store.catalog.start();

@@ -10,6 +10,7 @@ const files = {
   '/': ['index.html', 'text/html; charset=utf-8'],
   '/page/page.css': ['page.css', 'text/css; charset=utf-8'],
   '/page/page.js': ['page.js', 'text/javascript; charset=utf-8'],
+  '/page/pending.js': ['pending.js', 'text/javascript; charset=utf-8'],
   '/page/icon.svg': ['icon.svg', 'image/svg+xml'],
 } as const;
 

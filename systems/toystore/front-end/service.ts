@@ -79,8 +79,7 @@ type Store = ReturnType<typeof openStore>;
 function openStore(environment: FrontEndEnvironment, context: ServiceContext) {
   const isLab = admitsLabClients(context.env);
   const products = new CachedProductReader(context, environment.cacheEntries);
-  const read = async (): Promise<string> => JSON.stringify({ data: await products.readAll() });
-  const liveCatalog = new CatalogEventStream(context.host.clock, read);
+  const liveCatalog = new CatalogEventStream(context.host.clock, () => products.readAll());
   context.onDrain(() => liveCatalog.close());
   return { products, liveCatalog, isLab, orders: new OrderServiceClient(context, environment) };
 }

@@ -1,3 +1,5 @@
+import { beginPurchase, endPurchase, pendingOf } from './pending.js';
+
 const refreshMs = 2_000;
 const reconnectMs = 10_000;
 /** Longer than a purchase can take. */
@@ -5,9 +7,12 @@ const requestMs = 15_000;
 const boughtMax = 10;
 const fewLeft = 10;
 const purchasesKey = 'toystore.orders';
+/** These decide a purchase. Another status, such as 429, says nothing of an earlier attempt. */
+const finalStatuses = [200, 400, 404, 409];
 
 const lost = 'The connection is lost. Trying again; prices and stock may be old.';
 const away = 'The catalog cannot be reached right now. Prices and stock may be old.';
+const safeAgain = 'You can safely press the button again: nothing is bought twice.';
 
 const byId = (id) => document.getElementById(id);
 const money = new Intl.NumberFormat('en', { style: 'currency', currency: 'USD' });
@@ -30,7 +35,7 @@ follow();
 refresh();
 byId('look-up').addEventListener('submit', lookUp);
 
-/** Shows the catalog whenever it changes. */
+/** Shows the whole catalog, and then the toys that change. */
 function follow() {
   const stream = new EventSource('page/catalog');
   stream.onmessage = ({ data }) => {
@@ -38,6 +43,9 @@ function follow() {
     showNotice('');
     showToys(JSON.parse(data).data);
   };
+  stream.addEventListener('changed', ({ data }) => {
+    for (const toy of JSON.parse(data)) showToy(cards.get(toy.name), toy);
+  });
   stream.addEventListener('away', () => showNotice(away));
   stream.onerror = () => {
     isFollowed = false;
@@ -97,7 +105,17 @@ function newCard({ name }) {
     event.preventDefault();
     buy(name, card);
   });
+  showPending(card, name);
   return card;
+}
+
+/** Offers to repeat a purchase whose outcome is unknown. Only the customer sends it again. */
+function showPending(card, name) {
+  const [purchase] = pendingOf(name);
+  if (purchase === undefined) return;
+
+  card.querySelector('input').value = purchase.quantity;
+  showStatus(card, `Your purchase of ${purchase.quantity} is not confirmed yet. ${safeAgain}`, true);
 }
 
 const hueOf = (name) => [...name].reduce((hue, letter) => (hue * 31 + letter.codePointAt(0)) % 360, 7);
@@ -121,9 +139,11 @@ function showToy(card, { price, quantity }) {
 function showButton(card) {
   const button = card.querySelector('button');
   const isBusy = card.dataset.busy === 'true';
-  const isSoldOut = card.dataset.stock === '0';
+  const name = card.querySelector('h3').textContent;
+  // A pending purchase may have taken the last toy itself.
+  const isSoldOut = card.dataset.stock === '0' && pendingOf(name).length === 0;
   const does = isSoldOut ? 'Sold out:' : isBusy ? 'Buying' : 'Buy';
-  const label = `${does} ${card.querySelector('h3').textContent}`;
+  const label = `${does} ${name}`;
   if (button.getAttribute('aria-label') === label) return;
   button.setAttribute('aria-disabled', isBusy || isSoldOut);
   button.setAttribute('aria-label', label);
@@ -140,15 +160,13 @@ async function buy(name, card) {
   card.dataset.busy = 'true';
   showButton(card);
   showStatus(card, 'Buying…');
-  // A purchase that is retried after an unknown outcome is made only once.
-  if (card.dataset.unknown !== text) card.dataset.key = newKey();
-  card.dataset.unknown = text;
+  const purchase = beginPurchase(name, quantity);
   const result = await request('orders', {
     method: 'POST',
-    headers: { 'content-type': 'application/json', 'idempotency-key': card.dataset.key },
+    headers: { 'content-type': 'application/json', 'idempotency-key': purchase.key },
     body: JSON.stringify({ name, quantity }),
   });
-  if (result.isDefinite) delete card.dataset.unknown;
+  if (result.isDefinite) endPurchase(purchase);
   delete card.dataset.busy;
   showButton(card);
   if (result.data === undefined) {
@@ -221,7 +239,7 @@ async function request(path, options) {
   try {
     const response = await fetch(path, { ...options, signal: AbortSignal.timeout(requestMs) });
     const { data, error } = await response.json();
-    const isDefinite = response.status < 500;
+    const isDefinite = finalStatuses.includes(response.status);
     const why = isDefinite ? sentence(error?.message) : `${sentence(error?.message)} ${safeAgain}`;
     return { status: response.status, isDefinite, data, why };
   } catch {
@@ -229,16 +247,7 @@ async function request(path, options) {
   }
 }
 
-const safeAgain = 'You can safely press the button again: nothing is bought twice.';
-
 /** Turns an error message such as `not enough stock` into a sentence. */
 function sentence(text = 'Something went wrong') {
   return `${text[0].toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
-}
-
-/** Returns a random key. `crypto.randomUUID` is available only on secure pages. */
-function newKey() {
-  return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) =>
-    byte.toString(16).padStart(2, '0'),
-  ).join('');
 }
