@@ -285,7 +285,6 @@ services:
       DATA_DIR: /data
       HOLDFAST_ADVERTISE_HOST: kvs-1
       HOLDFAST_PEERS: kvs-1:8090,kvs-2:8090,kvs-3:8090
-      HOLDFAST_AWAIT_PEERS: "on"
   kvs-2:
     <<: *app
     command: [holdfast, run, kvs-2]
@@ -303,7 +302,6 @@ services:
       DATA_DIR: /data
       HOLDFAST_ADVERTISE_HOST: kvs-2
       HOLDFAST_PEERS: kvs-1:8090,kvs-2:8090,kvs-3:8090
-      HOLDFAST_AWAIT_PEERS: "on"
   kvs-3:
     <<: *app
     command: [holdfast, run, kvs-3]
@@ -321,7 +319,6 @@ services:
       DATA_DIR: /data
       HOLDFAST_ADVERTISE_HOST: kvs-3
       HOLDFAST_PEERS: kvs-1:8090,kvs-2:8090,kvs-3:8090
-      HOLDFAST_AWAIT_PEERS: "on"
   toystore-catalog-1:
     <<: *app
     command: [holdfast, run, toystore-catalog-1]
@@ -354,7 +351,6 @@ services:
       DATA_DIR: /data
       HOLDFAST_ADVERTISE_HOST: toystore-order-1
       HOLDFAST_PEERS: toystore-order-1:8111,toystore-order-2:8111,toystore-order-3:8111
-      HOLDFAST_AWAIT_PEERS: "on"
   toystore-order-2:
     <<: *app
     command: [holdfast, run, toystore-order-2]
@@ -372,7 +368,6 @@ services:
       DATA_DIR: /data
       HOLDFAST_ADVERTISE_HOST: toystore-order-2
       HOLDFAST_PEERS: toystore-order-1:8111,toystore-order-2:8111,toystore-order-3:8111
-      HOLDFAST_AWAIT_PEERS: "on"
   toystore-order-3:
     <<: *app
     command: [holdfast, run, toystore-order-3]
@@ -390,7 +385,6 @@ services:
       DATA_DIR: /data
       HOLDFAST_ADVERTISE_HOST: toystore-order-3
       HOLDFAST_PEERS: toystore-order-1:8111,toystore-order-2:8111,toystore-order-3:8111
-      HOLDFAST_AWAIT_PEERS: "on"
   toystore-1:
     <<: *app
     command: [holdfast, run, toystore-1]

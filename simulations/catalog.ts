@@ -14,7 +14,8 @@ import {
 import { causalRestartScenario } from './scenarios/causal/restart-scenario.ts';
 import { causalStoreScenario } from './scenarios/causal/scenario.ts';
 import { raftCheckFailureTexts, replicatedLogMutants } from './scenarios/log/mutants.ts';
-import { replicatedLogScenario, restoredLogScenario } from './scenarios/log/scenario.ts';
+import { logStories } from './scenarios/log/plan.ts';
+import { logStoryScenario, replicatedLogScenario, restoredLogScenario } from './scenarios/log/scenario.ts';
 import { type PlantedRegistryBug, plantedRegistryBugs } from './scenarios/registry/bugs.ts';
 import { registryScenario } from './scenarios/registry/scenario.ts';
 import { toystoreCheckFailureTexts, toystoreMutants } from './scenarios/toystore/mutants.ts';
@@ -39,6 +40,7 @@ export const simulationScenarios: readonly Scenario[] = [
   replicatedLogScenario(),
   toystoreScenario(),
   restoredLogScenario(),
+  ...logStories.map((story) => logStoryScenario(story)),
 ];
 
 export const plantedBugScenarios: readonly PlantedBugScenario[] = [
@@ -56,7 +58,8 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
   ...plantInCausalStore(causalCopyScenario, causalCopyMutants),
   ...plantInCausalStore(causalMergeScenario, causalMergeMutants),
   ...replicatedLogMutants.map((mutant) => ({
-    scenario: replicatedLogScenario(mutant),
+    scenario:
+      mutant.story === undefined ? replicatedLogScenario(mutant) : logStoryScenario(mutant.story, mutant),
     bug: mutant.bug,
     foundBy: raftCheckFailureTexts[mutant.foundBy],
   })),

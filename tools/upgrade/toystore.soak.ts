@@ -22,7 +22,7 @@ it.each([
   ['the replicas', ({ frontEnd, replicas, catalog }) => [...replicas, frontEnd, catalog]],
 ])('keeps every order from 0.10.0 to this release, %s first', { timeout: 600_000 }, async (_, orderOf) => {
   const { root, upgrade, goBack } = installRelease(releasedCommit, 'systems/toystore');
-  const env = { HOLDFAST_AWAIT_PEERS: 'on', HOLDFAST_BUILD: 'off' };
+  const env = { HOLDFAST_BUILD: 'off' };
   const store = await ToystoreUnderTest.start({ root, env, toys: { Tux: 10_000_000, Uno: 10_000_000 } });
   onTestFinished(() => store.stop());
 

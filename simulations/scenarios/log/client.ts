@@ -11,6 +11,9 @@ const patienceMs = 20_000;
 /** A request without a response is repeated after this long, perhaps to another replica. */
 const repeatMs = 1_000;
 
+/** An append whose result was dropped has taken effect, at a position that its client never learns. */
+type Output = number | 'dropped';
+
 export interface ReplicatedListClientOptions {
   readonly simulation: Simulation;
   readonly plan: RaftScenarioParameters;
@@ -91,6 +94,7 @@ export class ReplicatedListClient {
         if (answering === undefined || isSettled) return;
         this.#ask(answering, input, (output) => {
           if (output === undefined) retry();
+          else if (output === 'dropped') settle(undefined);
           else simulation.after(simulation.prng.fraction() * 2, () => settle(output));
         });
       });
@@ -98,7 +102,7 @@ export class ReplicatedListClient {
     attempt();
   }
 
-  #ask(log: ReplicatedLog, input: string | undefined, done: (output: number | undefined) => void): void {
+  #ask(log: ReplicatedLog, input: string | undefined, done: (output: Output | undefined) => void): void {
     const { simulation, plan, replicas } = this.#options;
     const at = this.#at;
     const lost = (leader: Member | undefined): void => {
@@ -112,8 +116,14 @@ export class ReplicatedListClient {
       log.read((answer) => (answer === 'ready' ? done(at.texts.length) : lost(undefined)));
       return;
     }
+    // Until the log's version is raised, the byte limit evicts keys.
+    if (plan.story === 'large-results' && log.replica.applied.version === 1) {
+      lost(undefined);
+      return;
+    }
     const answered = (answer: Parameters<Parameters<ReplicatedLog['propose']>[1]>[0]): void => {
       if (answer.kind === 'applied') done(decodeListPosition(answer.result));
+      else if (answer.kind === 'result-dropped') done('dropped');
       else lost(answer.kind === 'not-leader' ? answer.leader : undefined);
     };
     log.propose(Buffer.from(input), answered, input);

@@ -1,5 +1,6 @@
 import type { openReplicatedLog } from 'holdfast/replicated-log';
 import { loadMutant, type SourceMutant } from '../../load-mutant.ts';
+import type { LogStory } from './plan.ts';
 
 /** The scenario's checks, each identified by its failure message. */
 export const raftCheckFailureTexts = {
@@ -27,6 +28,8 @@ export interface ReplicatedLogMutant extends SourceMutant {
   readonly foundBy: keyof typeof raftCheckFailureTexts;
   /** The bug shows only under rapid leader changes; see `shortLivedLeaderParameters`. */
   readonly needsShortLivedLeaders?: boolean;
+  /** The bug shows only in this story. */
+  readonly story?: LogStory;
 }
 
 const replicatedLog = {
@@ -115,11 +118,30 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
   },
   {
     name: 'new-log-without-all',
-    bug: 'a majority of empty disks starts a new log, although it was told to wait for all members',
+    bug: 'a majority of empty disks starts a new log, while a silent replica has one',
     foundBy: 'any',
+    story: 'wiped-majority',
     file: 'core/additions/recovery.ts',
-    from: 'this.#timeoutMs : this.#firstStartMs',
-    to: 'this.#timeoutMs : limits.firstStartPatienceMs',
+    from: "if (this.#condition === 'blank' || nowMs < this.#enoughAtMs) return false;",
+    to: "if (nowMs < this.#enoughAtMs) return false; if (this.#condition === 'blank') return true;",
+  },
+  {
+    name: 'begun-beside-data',
+    bug: 'replicas with other ids begin a new log beside their own data',
+    foundBy: 'any',
+    story: 'renumbered',
+    file: 'core/additions/recovery.ts',
+    from: 'this.#neighbour = neighbour;',
+    to: '',
+  },
+  {
+    name: 'keys-dropped-with-results',
+    bug: 'large results push out keys, so that a repeat takes effect again',
+    foundBy: 'exactly once',
+    story: 'large-results',
+    file: 'core/raft/requests.ts',
+    from: 'if (!this.keepsKeys) ',
+    to: '',
   },
   {
     name: 'floor-ignored',

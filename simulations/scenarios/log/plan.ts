@@ -11,6 +11,10 @@ type LogFault = (typeof logFaults)[number];
 /** A disk with such flushes is never idle while clients write. */
 const busyFlushMs = 200;
 
+export const logStories = ['wiped-majority', 'renumbered', 'large-results'] as const;
+
+export type LogStory = (typeof logStories)[number];
+
 /** The parameters of one run. */
 export interface RaftScenarioParameters {
   readonly size: number;
@@ -35,6 +39,7 @@ export interface RaftScenarioParameters {
   readonly operator: OperatorPlan;
   /** See `LogOperatorOptions`. */
   readonly replacementFlushMs: number | undefined;
+  readonly story?: LogStory;
 }
 
 export function randomRaftParameters(prng: Prng, operator = idleOperator): RaftScenarioParameters {
@@ -57,6 +62,15 @@ export function randomRaftParameters(prng: Prng, operator = idleOperator): RaftS
     buffers: prng.chance(0.6) || leaderLifeMs > 0 ? drawBuffers(prng, leaderLifeMs > 0, hasSlowDisk) : {},
     changeEveryMs: prng.chance(0.25) || operator.shrinks ? 2_000 + prng.below(8_000) : 0,
   };
+}
+
+export function storyParameters(prng: Prng, story: LogStory): RaftScenarioParameters {
+  const groupFault = story === 'wiped-majority' ? story : undefined;
+  const plan = { ...randomRaftParameters(prng), story, groupFault, leaderLifeMs: 0, changeEveryMs: 0 };
+  if (story !== 'large-results') return plan;
+
+  // A result has one or two bytes.
+  return { ...plan, buffers: { ...plan.buffers, requestBytesMax: 1 + prng.below(20) } };
 }
 
 function drawBuffers(prng: Prng, areTiny: boolean, hasSlowDisk: boolean): Partial<LogBuffers> {

@@ -16,8 +16,6 @@ export function raftMemberOf(id: number): Member {
   return { id, address: `n${id}:${peerPort}` };
 }
 
-const folder = '/data';
-
 /** The delay before restarting a replica that cannot open its disk or has exited, as a supervisor would. */
 const retryMs = 500;
 
@@ -30,7 +28,8 @@ export interface SimulatedRaftReplicaOptions {
   readonly open: typeof openReplicatedLog;
   readonly buffers: ReplicatedLogOptions['buffers'];
   readonly recallPatienceMs: number | undefined;
-  readonly firstStartPatienceMs: number | undefined;
+  /** Whether the folder is named after the id, as in a service. */
+  readonly hasNumberedFolder: boolean;
   readonly applied: (id: number, ...what: Parameters<WatchApplied>) => void;
   readonly leads: (id: number, term: number) => void;
 }
@@ -43,6 +42,8 @@ export class SimulatedRaftReplica {
   /** The members that it is given at its next start. */
   configured: readonly Member[];
   isInService: boolean;
+  /** Is added to every id at the next start, as by an operator's mistake. */
+  idShift = 0;
   readonly #options: SimulatedRaftReplicaOptions;
   readonly #restoreLimit = new RestoreLimit();
   #log: ReplicatedLog | undefined;
@@ -87,20 +88,20 @@ export class SimulatedRaftReplica {
   }
 
   #run(host: Host): void {
-    const { simulation, machine, id, open, buffers, applied, leads } = this.#options;
-    const { name } = this;
+    const { simulation, machine, open, buffers, applied, leads, hasNumberedFolder } = this.#options;
+    const { name, idShift } = this;
+    const id = this.id + idShift;
     this.#list = new AppendListStateMachine();
     open(
       {
         host,
         id,
-        members: this.configured,
-        folder,
+        members: this.configured.map((member) => ({ ...member, id: member.id + idShift })),
+        folder: hasNumberedFolder ? `/data/replica-${id}` : '/data',
         machine: this.#list,
         segmentBytes: 32 * 1024,
         buffers,
         recallPatienceMs: this.#options.recallPatienceMs,
-        firstStartPatienceMs: this.#options.firstStartPatienceMs,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);
           assert(!message.includes('leader lacks entry'), 'no leader contradicts an applied entry');

@@ -17,8 +17,15 @@ import { ReplicatedListHistory } from './history.ts';
 import { checkLateRepeats } from './late-repeats.ts';
 import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { LogOperator } from './operator.ts';
-import { hasProcedures, randomOperatorPlan } from './operator-plan.ts';
-import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
+import { randomOperatorPlan } from './operator-plan.ts';
+import {
+  type LogStory,
+  type RaftScenarioParameters,
+  randomRaftParameters,
+  shortLivedLeaderParameters,
+  storyParameters,
+} from './plan.ts';
+import { renumberForAWhile } from './renumbering.ts';
 import { raftMemberOf, SimulatedRaftReplica } from './replica.ts';
 
 /** Logs are compared only once per this many simulation events, because comparing them is slow. */
@@ -73,6 +80,32 @@ export function restoredLogScenario(): Scenario {
   };
 }
 
+/** Tells one story in every run, under the faults of `log` that lose no disk. */
+export function logStoryScenario(story: LogStory, mutant?: ReplicatedLogMutant): Scenario {
+  let open = mutant === undefined ? openReplicatedLog : undefined;
+  return {
+    ...replicatedLogScenario(),
+    name: `log-${mutant?.name ?? story}`,
+    summary: storySummaries[story],
+    faults: (prng) => {
+      open ??= mutant && loadMutatedReplicatedLog(mutant);
+      const profile = randomReplicatedLogFaults(prng);
+      return {
+        ...profile,
+        schedule: { ...profile.schedule, wipeChance: 0, restoreChance: 0, corruptEveryMs: 0 },
+      };
+    },
+    run: (simulation) =>
+      new LogSubject(simulation, storyParameters(simulation.prng, story), must(open, 'the log')),
+  };
+}
+
+const storySummaries: Readonly<Record<LogStory, string>> = {
+  'wiped-majority': 'the replicated log, when a majority gets empty disks while the leader is cut off',
+  renumbered: 'the replicated log, when all replicas come back with other ids',
+  'large-results': 'the replicated log, with more results than it can remember',
+};
+
 function damagesDisks({ profile }: Simulation): boolean {
   const { wipeChance, restoreChance, corruptEveryMs } = profile.schedule;
   return wipeChance > 0 || restoreChance > 0 || corruptEveryMs > 0;
@@ -117,7 +150,6 @@ class LogSubject implements Subject {
     const isIntact = !losesDisks && plan.changeEveryMs === 0;
     const isWiped = plan.groupFault === 'wiped-majority';
     const isPlainRaft = isIntact && !isWiped && !operator.grows && plan.groupFault !== 'slow-learner';
-    const awaitsPeers = isWiped || hasProcedures(operator);
 
     const members = Array.from({ length: plan.size }, (_, index) => raftMemberOf(index + 1));
     const addMachine = (name: string, id: number, isInService: boolean): SimulatedRaftReplica => {
@@ -136,7 +168,7 @@ class LogSubject implements Subject {
           this.#checks.applied(by, index, term, command);
         },
         leads: (...who) => this.#onLeader(machine, ...who),
-        firstStartPatienceMs: awaitsPeers ? Number.POSITIVE_INFINITY : undefined,
+        hasNumberedFolder: plan.story === 'renumbered',
       });
       this.#machines.push(replica);
       return replica;
@@ -155,6 +187,7 @@ class LogSubject implements Subject {
       { length: plan.clients },
       (_, at) => new ReplicatedListClient(`c${at + 1}`, options),
     );
+    if (plan.story === 'renumbered') renumberForAWhile(simulation, this.#replicas, () => this.#isLoaded);
     if (plan.changeEveryMs > 0) this.#changeMembersRandomly();
 
     this.#groupFaults = new ReplicaGroupFaults(simulation, this.#replicas);

@@ -123,7 +123,6 @@ export class SimulatedOrderReplica {
         // that may remember its earlier votes and acknowledgements.
         recallPatienceMs: Number.POSITIVE_INFINITY,
         // This is the setting of `holdfast up`.
-        firstStartPatienceMs: Number.POSITIVE_INFINITY,
         onStatus: (status) => replica?.onStatus(status),
         fatal: (message) => {
           this.#simulation.note(name, 'fatal', message);

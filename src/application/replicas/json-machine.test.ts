@@ -3,21 +3,26 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import { JsonStateMachine } from './json-machine.ts';
 import { limits } from './limits.ts';
 
-function afterSnapshot(initial, apply = () => {}) {
-  const result = { warnings: [] };
+function afterSnapshot(initial, apply = () => {}, isUpgraded = true) {
+  const result = { warnings: [], errors: [] };
   const query = (state) => {
     result.state = state;
   };
-  const machine = new JsonStateMachine({ initial, apply, query }, (text) => result.warnings.push(text));
+  const reports = { warn: (text) => result.warnings.push(text), error: (text) => result.errors.push(text) };
+  const machine = new JsonStateMachine({ initial, apply, query }, reports);
   machine.apply(Buffer.from('[0]'));
-  machine.snapshot();
+  machine.snapshot(isUpgraded);
 
-  const next = machine.snapshot();
+  const next = machine.snapshot(isUpgraded);
   const chunks = [];
   for (let chunk = next(); chunk !== undefined; chunk = next()) chunks.push(chunk);
   machine.restore(chunks);
   machine.query();
   return { ...result, text: Buffer.concat(chunks).toString() };
+}
+
+class Account {
+  balance = 5;
 }
 
 const lookalike = { $type: 'Set', value: [1] };
@@ -27,28 +32,53 @@ it.each([
   [new Map([[1, 2n ** 70n]])],
   [{ empty: new Set(), lookalike, other: { $type: new Map() } }],
 ])('a snapshot keeps Sets and Maps: %o', (initial) => {
-  const { state, warnings } = afterSnapshot(initial);
-  expect(state).toEqual(initial);
-  expect(warnings).toEqual([]);
+  for (const isUpgraded of [false, true])
+    expect(afterSnapshot(initial, undefined, isUpgraded).state).toEqual(initial);
 });
 
-it('the format of a Set does not change', () => {
-  expect(afterSnapshot([new Set([1])]).text).toBe('\n[{"$type":"Set","value":[1]}]');
+it('a snapshot is JSON while a member may run 0.10.0', () => {
+  expect(afterSnapshot([new Set([1])], undefined, false).text).toBe('\n[{"$type":"Set","value":[1]}]');
 });
 
-it('state without them is plain JSON, even if it looks tagged', () => {
-  const initial = { lookalike, list: [1, null], absent: undefined };
-  expect(afterSnapshot(initial)).toEqual({ text: JSON.stringify(initial), state: initial, warnings: [] });
+it.each([new Date(0), NaN, -0, undefined, Buffer.from('a'), new Uint8Array(1), /a/g])(
+  'a snapshot keeps %o',
+  (value) => {
+    const { state, errors } = afterSnapshot({ list: [] }, ({ list }) => list.push(value));
+    expect([state, errors]).toStrictEqual([{ list: [value] }, []]);
+  },
+);
+
+it.each([
+  [1, true],
+  [1, false],
+  [20_000, true],
+])('a snapshot keeps a ring of %i objects, and one that is held twice', (length, isUpgraded) => {
+  const link = (state) => {
+    state.first = state.last = { at: new Date(0) };
+    for (let count = 1; count < length; count++) state.first = { next: state.first };
+    state.last.next = state.first;
+  };
+  const { first, last } = afterSnapshot({}, link, isUpgraded).state;
+  expect(last.next === first).toBe(true);
+  expect(last.at).toEqual(new Date(0));
+});
+
+it('a snapshot gives no prototype to an object that has none', () => {
+  const { state } = afterSnapshot({}, (each) => Object.assign(each, { names: Object.create(null) }));
+  expect('constructor' in state.names).toBe(false);
 });
 
 it.each([
-  ['Date', new Date(0)],
-  ['NaN', NaN],
-  ['undefined', undefined],
-  ['Uint8Array', new Uint8Array(1)],
-])('warns once of a value that JSON changes: %s', (kind, value) => {
-  const { warnings } = afterSnapshot({ list: [] }, (state) => state.list.push(value));
-  expect(warnings).toEqual([expect.stringContaining(`state.list.0 (${kind})`)]);
+  ['Account', new Account(), { balance: 5 }],
+  ['URL', new URL('http://localhost/'), 'http://localhost/'],
+  ['function', () => {}, null],
+])('%s is refused in `initial`, and stored as JSON would if `apply` adds it', (kind, value, stored) => {
+  const named = `state.list.0 (${kind})`;
+  expect(() => afterSnapshot({ list: [value] })).toThrow(named);
+
+  const { state, errors } = afterSnapshot({ list: [], at: new Date(0) }, ({ list }) => list.push(value));
+  expect(state).toStrictEqual({ list: [stored], at: new Date(0) });
+  expect(errors).toEqual([expect.stringContaining(named)]);
 });
 
 it.each([
@@ -60,7 +90,10 @@ it.each([
   const apply = () => {
     throw new HoldfastError('aborted', 'Sold out.', { publicDetails });
   };
-  const machine = new JsonStateMachine({ initial: {}, apply, query() {} }, (text) => warnings.push(text));
+  const machine = new JsonStateMachine(
+    { initial: {}, apply, query() {} },
+    { warn: (text) => warnings.push(text) },
+  );
 
   const { error } = JSON.parse(machine.apply(Buffer.from('[0]')).toString());
   expect(error).toEqual({ code: 'aborted', message: 'Sold out.', ...expected });

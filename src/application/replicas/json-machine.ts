@@ -1,11 +1,14 @@
 import { describeError, HoldfastError, sendableDetailsOf } from '../../foundation/std/index.ts';
 import { replicatedLogLimits, type StateMachine } from '../../storage/replicated-log/index.ts';
 import { limits } from './limits.ts';
-import { decodeState, encodeState, surveyState } from './state-json.ts';
+import { encodeJsonState } from './state-json.ts';
+import { StateDisassembly } from './state-parts.ts';
+import { decodeState, encodeState } from './state-snapshot.ts';
 
 /**
- * A deterministic state machine. Commands, queries and results must survive `JSON.stringify`. So must the
- * state, which may also hold Sets, Maps and bigints.
+ * A deterministic state machine. Commands, queries and results must survive `JSON.stringify`. The state
+ * is plain data, which may hold Sets, Maps, Dates, bigints, typed arrays and cycles, but no class instance or
+ * function.
  */
 export interface ReplicatedDefinition<State, Command, Result, Query, View> {
   readonly initial: State;
@@ -20,24 +23,45 @@ export interface ReplicatedDefinition<State, Command, Result, Query, View> {
 
 export interface StateMachineOutcome {
   readonly value?: unknown;
-  readonly error?: { readonly code: string; readonly message: string; readonly details?: unknown };
+  readonly error?: {
+    readonly code: string;
+    readonly message: string;
+    readonly details?: unknown;
+    readonly mayHaveExecuted?: boolean;
+  };
 }
+
+interface StateMachineReports {
+  warn(message: string): void;
+  error(message: string): void;
+}
+
+const plainDataOnly =
+  'Keep only plain objects, arrays, Sets, Maps, Dates and typed arrays in replicated state.';
 
 export class JsonStateMachine<State, Command, Query> implements StateMachine {
   readonly #definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>;
-  readonly #warn: (message: string) => void;
+  readonly #reports: StateMachineReports;
   #state: State;
-  #hasWarned = false;
+  #hasReportedChange = false;
   #hasWarnedOfSize = false;
 
+  /** Throws `invalid_argument` if the initial state holds a class instance or a function. */
   constructor(
     definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>,
-    warn: (message: string) => void,
+    reports: StateMachineReports,
   ) {
-    this.#warn = warn;
+    const { changed } = new StateDisassembly(definition.initial);
+    if (changed !== undefined) {
+      throw new HoldfastError(
+        'invalid_argument',
+        `A snapshot cannot keep ${changed} of \`initial\`. ${plainDataOnly}`,
+      );
+    }
+
+    this.#reports = reports;
     this.#definition = definition;
     this.#state = structuredClone(definition.initial);
-    this.#warnOnce(surveyState(this.#state).changed);
   }
 
   apply(bytes: Uint8Array): Uint8Array {
@@ -53,11 +77,8 @@ export class JsonStateMachine<State, Command, Query> implements StateMachine {
     return this.#outcomeOf(() => this.#definition.query(this.#state, query));
   }
 
-  snapshot(): () => Uint8Array | undefined {
-    const survey = surveyState(this.#state);
-    this.#warnOnce(survey.changed);
-
-    let rest = Buffer.from(encodeState(this.#state, survey));
+  snapshot(isUpgraded = true): () => Uint8Array | undefined {
+    let rest = (isUpgraded ? undefined : encodeJsonState(this.#state)) ?? this.#encode();
     this.#warnOfSize(rest.length);
     return () => {
       const chunk = rest.subarray(0, limits.snapshotChunkBytes);
@@ -70,9 +91,7 @@ export class JsonStateMachine<State, Command, Query> implements StateMachine {
     const bytes = Buffer.concat(chunks);
     this.#warnOfSize(bytes.length);
     this.#state =
-      chunks.length === 0
-        ? structuredClone(this.#definition.initial)
-        : (decodeState(bytes.toString()) as State);
+      chunks.length === 0 ? structuredClone(this.#definition.initial) : (decodeState(bytes) as State);
   }
 
   /** Returns a thrown error as a result, because a command that crashed one replica would crash them all. */
@@ -85,12 +104,12 @@ export class JsonStateMachine<State, Command, Query> implements StateMachine {
         return JSON.stringify({ error: { code: 'internal', message } });
 
       const { code } = error;
-      const details = sendableDetailsOf(error, { error: ({ error: text }) => this.#warn(text) });
+      const details = sendableDetailsOf(error, { error: ({ error: text }) => this.#reports.warn(text) });
       const outcome = JSON.stringify({ error: { code, message, details } });
       if (details === undefined || Buffer.byteLength(outcome) <= replicatedLogLimits.resultBytesMax)
         return outcome;
 
-      this.#warn('The publicDetails of an error are too large for a result, so they are left out.');
+      this.#reports.warn('The publicDetails of an error are too large for a result, so they are left out.');
       return JSON.stringify({ error: { code, message } });
     }
   }
@@ -98,18 +117,20 @@ export class JsonStateMachine<State, Command, Query> implements StateMachine {
   #warnOfSize(bytes: number): void {
     if (bytes < limits.stateWarningBytes || this.#hasWarnedOfSize) return;
     this.#hasWarnedOfSize = true;
-    this.#warn(
+    this.#reports.warn(
       `The replicated state has grown to ${Math.round(bytes / 1e6)} MB. Each snapshot pauses this replica, ` +
         'and a long pause causes an election. Keep the state below 40 MB, or move it to a database.',
     );
   }
 
-  #warnOnce(changed: string | undefined): void {
-    if (changed === undefined || this.#hasWarned) return;
-    this.#hasWarned = true;
-    this.#warn(
-      `JSON changes ${changed}, so it will differ after a restart. ` +
-        'Keep only JSON values, Sets and Maps in replicated state.',
-    );
+  #encode(): Buffer {
+    const { bytes, changed } = encodeState(this.#state);
+    if (changed !== undefined && !this.#hasReportedChange) {
+      this.#hasReportedChange = true;
+      this.#reports.error(
+        `A snapshot cannot keep ${changed}, so it will differ after a restart. ${plainDataOnly}`,
+      );
+    }
+    return bytes;
   }
 }

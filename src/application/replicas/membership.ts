@@ -63,9 +63,3 @@ export function replicaMembershipOf({ name, env }: ServiceContext): ReplicaMembe
   const folder = dataFolder === ':memory:' ? undefined : join(dataFolder, `replica-${member.id}`);
   return { ...member, members, folder };
 }
-
-/** Whether Holdfast starts every member, so that a new log can wait for all of them. */
-export function awaitsAllPeers({ env }: ServiceContext): boolean {
-  const schema = { HOLDFAST_AWAIT_PEERS: variable.oneOf('on', 'off').default('off') };
-  return readVariables(schema, env.variables).HOLDFAST_AWAIT_PEERS === 'on';
-}

@@ -8,7 +8,7 @@ import type { LogStatus, ReplicatedLog, ReplicatedLogOptions } from '../../stora
 import type { ServiceContext } from '../service/index.ts';
 import { logRaftEvents } from './log-events.ts';
 import { addLogRoutes, replicaStatusPath } from './log-routes.ts';
-import { awaitsAllPeers, replicaMembershipOf } from './membership.ts';
+import { replicaMembershipOf } from './membership.ts';
 import { NumberedReplicaFolder } from './replica-folder.ts';
 import { logCausalStoreEvents } from './store-events.ts';
 
@@ -112,8 +112,7 @@ export async function openLog(
     context.setNotReady?.(status.isReady ? undefined : status.problem);
     options.onStatus?.(status);
   };
-  const firstStartPatienceMs = awaitsAllPeers(context) ? Number.POSITIVE_INFINITY : undefined;
-  const all = { firstStartPatienceMs, ...options, id, members, folder, observe, onStatus };
+  const all = { ...options, id, members, folder, observe, onStatus };
 
   const log = await new Promise<ReplicatedLog>((resolve, reject) =>
     openReplicatedLog({ ...all, ...providedBy(context, options) }, (opened) =>

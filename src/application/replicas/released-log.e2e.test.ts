@@ -110,4 +110,14 @@ it('replays a log of 0.10.0 as that release ran it, with a key that it had dropp
   expect(await state.propose({ pay: 1, by: 'ann' }, { key: 'twice' })).toBe(12);
   expect(await state.propose({ pay: 100, by: 'cy' }, { key: 'last' })).toBe(112);
   expect(await state.propose({ pay: 1_000, by: 'di' })).toBe(1_112);
+
+  // From now on, large results push out only results.
+  for (let round = 0; round < 30; round++)
+    await Promise.all(Array.from({ length: 10 }, () => state.propose({})));
+  await expect(state.propose({ pay: 100, by: 'cy' }, { key: 'last' })).rejects.toMatchObject({
+    code: 'already_exists',
+    retryable: false,
+    message: expect.stringContaining('no longer known'),
+  });
+  expect((await state.read()).paid).toBe(1_112);
 });

@@ -11,7 +11,8 @@ import { openLog } from './open.ts';
 export interface Replicated<Command, Result, Query, View> {
   /**
    * Applies a command once, and resolves when it is durable on a majority. A repeat with the same `key` (at
-   * most 64 characters) gets the first result. `deadline_exceeded` means that the outcome is unknown.
+   * most 64 characters) gets the first result, or `already_exists` if later results have displaced it.
+   * `deadline_exceeded` means that the outcome is unknown.
    */
   propose(command: Command, options?: { readonly key?: string | undefined }): Promise<Result>;
   /** Runs `query` on a state that includes every command acknowledged before this call. */
@@ -20,8 +21,19 @@ export interface Replicated<Command, Result, Query, View> {
 
 const path = `${internalPrefix}replicated`;
 
+const resultDropped: StateMachineOutcome = {
+  error: {
+    code: 'already_exists',
+    message:
+      'A command with this key has already run, and was not run again. Its first outcome is no longer ' +
+      'known. Read the state to learn what it did.',
+    mayHaveExecuted: true,
+  },
+};
+
 /**
- * Replicates JSON state over the instances of a service with Raft. Call it once, in `http`.
+ * Replicates state over the instances of a service with Raft. Call it once, in `http`. Rejects with
+ * `invalid_argument` if `initial` holds a class instance or a function.
  *
  * @example
  * const counter = await replicate(app, context, {
@@ -36,7 +48,10 @@ export async function replicate<State extends object, Command, Result, View, Que
   definition: ReplicatedDefinition<State, Command, Result, Query, View>,
 ): Promise<Replicated<Command, Result, Query, View>> {
   const { JsonStateMachine } = await import('./json-machine.ts');
-  const machine = new JsonStateMachine(definition, (error) => context.log.warn({ error }));
+  const machine = new JsonStateMachine(definition, {
+    warn: (error) => context.log.warn({ error }),
+    error: (error) => context.log.error({ error }),
+  });
 
   let client: LeaderClient | undefined;
   const followMembers = ({ members }: LogStatus): void =>
@@ -54,6 +69,7 @@ export async function replicate<State extends object, Command, Result, View, Que
 
     if (proposed.kind === 'applied')
       return reply.type('application/json').send(Buffer.from(proposed.result));
+    if (proposed.kind === 'result-dropped') return resultDropped;
     return refuse(reply, log, proposed.kind === 'refused' ? proposed.why : proposed.kind);
   });
 
@@ -74,7 +90,12 @@ export async function replicate<State extends object, Command, Result, View, Que
   const send = async <Value>(request: LeaderRequest): Promise<Value> => {
     const { value, error } = (await client.request(request)).json() as StateMachineOutcome;
     if (error === undefined) return value as Value;
-    throw new HoldfastError(error.code as ErrorCode, error.message, { publicDetails: error.details });
+
+    const { code, message, details, mayHaveExecuted } = error;
+    throw new HoldfastError(code as ErrorCode, message, {
+      publicDetails: details,
+      ...(mayHaveExecuted && { mayHaveExecuted }),
+    });
   };
 
   const newKey = (): string => Buffer.from(context.host.random.bytes(16)).toString('hex');

@@ -1,7 +1,7 @@
 /**
- * The snapshot format of replicated state. It is plain JSON if that can hold the state. Otherwise it starts
- * with a line break, which `JSON.stringify` never writes, and each Set, Map or bigint is a tagged object:
- * `{"$type":"Set","value":[1,2]}`. An object with a `$type` of its own is then tagged too.
+ * The snapshot format of a log's first version, which 0.10.0 reads. It is plain JSON, or it starts with a
+ * line break, which `JSON.stringify` never writes. Then each Set, Map or bigint is a tagged object:
+ * `{"$type":"Set","value":[1,2]}`. An object with a `$type` of its own is tagged too.
  */
 const taggedPrefix = '\n';
 
@@ -11,62 +11,17 @@ type Tagged =
   | { readonly $type: 'Object'; readonly value: readonly [string, unknown][] }
   | { readonly $type: 'BigInt'; readonly value: string };
 
-interface StateSurvey {
-  needsTags: boolean;
-  /** The first value that a snapshot changes, such as `state.since (Date)`. */
-  changed: string | undefined;
+/** Returns undefined for a state that JSON cannot hold at all, such as one with a cycle. */
+export function encodeJsonState(state: unknown): Buffer | undefined {
+  try {
+    return Buffer.from(taggedPrefix + JSON.stringify(state, tag));
+  } catch {
+    return undefined;
+  }
 }
 
-/** Runs before every snapshot, so it allocates little, and builds a path only for what it reports. */
-export function surveyState(state: unknown): StateSurvey {
-  let needsTags = false;
-  let changedKind: string | undefined;
-  /** The keys that lead to the changed value, innermost first. */
-  const keys: (string | number)[] = [];
-
-  /** Returns whether the first changed value is this one, or inside it. */
-  const visit = (value: unknown): boolean => {
-    if (typeof value === 'string' || typeof value === 'boolean') return false;
-
-    const kind = changedKind === undefined ? changedKindOf(value) : undefined;
-    changedKind ??= kind;
-    if (typeof value === 'bigint') needsTags = true;
-
-    const isInside = isObject(value) && visitContents(value);
-    return isInside || kind !== undefined;
-  };
-
-  const visitContents = (value: Record<string, unknown>): boolean => {
-    const keysBefore = keys.length;
-    if (Array.isArray(value)) {
-      for (let index = 0; index < value.length; index++) if (visit(value[index])) keys.push(index);
-    } else if (isCollection(value)) {
-      needsTags = true;
-      let index = 0;
-      for (const item of value) {
-        if (visit(item)) keys.push(index);
-        index++;
-      }
-    } else if (typeof value.toJSON !== 'function') {
-      for (const name of Object.keys(value)) {
-        const item = value[name];
-        // A property that is undefined reads the same after JSON has left it out.
-        if (item !== undefined && visit(item)) keys.push(name);
-      }
-    }
-    return keys.length > keysBefore;
-  };
-
-  visit(state);
-  const path = ['state', ...keys.reverse()].join('.');
-  return { needsTags, changed: changedKind === undefined ? undefined : `${path} (${changedKind})` };
-}
-
-export function encodeState(state: unknown, { needsTags }: StateSurvey): string {
-  return needsTags ? taggedPrefix + JSON.stringify(state, tag) : JSON.stringify(state);
-}
-
-export function decodeState(text: string): unknown {
+export function decodeJsonState(bytes: Buffer): unknown {
+  const text = bytes.toString();
   return text.startsWith(taggedPrefix) ? JSON.parse(text, untag) : JSON.parse(text);
 }
 
@@ -92,29 +47,6 @@ function untag(_key: string, parsed: unknown): unknown {
   }
 }
 
-const keptClasses: readonly string[] = ['Object', 'Array', 'Set', 'Map'];
-
-/** Names the kind of a value that would not come back from a snapshot as it is. */
-function changedKindOf(value: unknown): string | undefined {
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
-  if (value === undefined || typeof value === 'function' || typeof value === 'symbol') return typeof value;
-  if (!isObject(value)) return undefined;
-
-  const prototype = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || prototype === Array.prototype) return undefined;
-
-  const className: string = prototype?.constructor?.name ?? 'Object';
-  return keptClasses.includes(className) ? undefined : className;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
-}
-
-function isCollection(value: unknown): value is Set<unknown> | Map<unknown, unknown> {
-  return value instanceof Set || value instanceof Map;
-}
-
 function hasTag(value: unknown): value is Tagged {
-  return isObject(value) && Object.hasOwn(value, '$type');
+  return typeof value === 'object' && value !== null && Object.hasOwn(value, '$type');
 }

@@ -43,8 +43,6 @@ export function environmentOf(
     ...telemetryVariables(settings),
     // The collector exports no telemetry, because every request that delivers telemetry would produce more.
     ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
-    // Every instance is started, so a new replicated log can wait for all its members.
-    HOLDFAST_AWAIT_PEERS: settings.environment.HOLDFAST_AWAIT_PEERS ?? 'on',
     ...spec.env,
     CLUSTER_KEY: currentClusterKey(settings.clusterKey),
     PORT: String(spec.port),

@@ -1,14 +1,6 @@
 export type { Report as LogReport } from './core/events.ts';
 export type { WatchApplied } from './core/raft/applied-state.ts';
-export type {
-  Change,
-  ChangeResult,
-  /** @deprecated Use `ChangeResult`. */
-  ChangeResult as ChangeAnswer,
-  ReadResult,
-  /** @deprecated Use `ReadResult`. */
-  ReadResult as ReadAnswer,
-} from './core/raft/effects.ts';
+export type { Change, ChangeResult, ReadResult } from './core/raft/effects.ts';
 export type { Member, Seat } from './core/raft/entry.ts';
 export type { Replica } from './core/replica.ts';
 export type { NotedLogState } from './describe-state.ts';

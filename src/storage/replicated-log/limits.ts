@@ -62,17 +62,8 @@ export const limits = {
    * because the holder of that log may be unable to lead, as on a full disk.
    */
   intactFloorMs: 3_000,
-  /**
-   * How long a member with an empty disk waits for the remaining members, when a majority has responded and
-   * all responders have empty disks too. One that has lost data waits as long for replicas that only its
-   * configuration names.
-   */
-  firstStartPatienceMs: 5_000,
-  /**
-   * A member with an empty disk is ready once it has found no peer with data for this long, unless it must
-   * wait for all members. That keeps scripts working which start up to four replicas one at a time.
-   */
-  blankReadyMs: 1_000,
+  /** How long a member that has lost data waits for replicas that only its configuration names. */
+  listedPatienceMs: 5_000,
   recoveryMarkerBytesMax: 64 * 1024,
   /**
    * Once a member has made this many votes and entries durable, its peers must have a record of it, unless
@@ -99,8 +90,9 @@ export const limits = {
   proposalsMax: 8_192,
   proposalBytesMax: 32 * 1024 * 1024,
   readsMax: 8_192,
-  /** Maximum requests whose results are remembered, so that a repeated proposal is applied once. */
+  /** Maximum keys that are remembered, so that a repeated proposal is applied once. */
   requestsMax: 65_536,
+  /** Maximum size of the results that are remembered with those keys. */
   requestBytesMax: 16 * 1024 * 1024,
 
   /** Maximum size of the entries in one message or journal record, unless a single entry is larger. */
@@ -140,5 +132,6 @@ export type LogBuffers = {
     | 'trailingEntriesMax'
     | 'trailingBytesMax'
     | 'journalBytesMin'
-    | 'requestsMax']: number;
+    | 'requestsMax'
+    | 'requestBytesMax']: number;
 };

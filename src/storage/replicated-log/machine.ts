@@ -11,9 +11,10 @@ export interface StateMachine {
   apply(command: Uint8Array, index: number): Uint8Array;
   /**
    * Captures the current state. The returned function yields it in chunks of 1 byte to 1 MiB, then undefined.
-   * Commands applied in the meantime must not appear in the chunks.
+   * Commands applied in the meantime must not appear in the chunks. `isUpgraded` is false as long as a member
+   * may run 0.10.0.
    */
-  snapshot(): () => Uint8Array | undefined;
+  snapshot(isUpgraded?: boolean): () => Uint8Array | undefined;
   /**
    * Replaces the state with the contents of a snapshot. If there are no chunks, it resets the state to empty.
    */

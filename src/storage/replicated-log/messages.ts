@@ -91,8 +91,9 @@ export const raftMessageKinds = {
 } as const;
 
 /**
- * An identity is announced as a heartbeat response of term 0, which earlier releases ignore. Its round is 1
- * for a log without an id, and otherwise twice the id, plus 1 if the sender is bound to it.
+ * An identity is announced as a heartbeat response of term 0. Its round is 1 for a log without an id, and
+ * otherwise twice the id, plus 1 if the sender is bound to it. In the place of a mark, its header has the
+ * latest log version that the sender knows. 0.10.0 sends 0 there, and ignores what it receives.
  */
 export function announcementRoundOf({ logId, isBound }: AnnouncedIdentity): number {
   return logId === undefined ? 1 : 2 * logId + Number(isBound);

@@ -2,6 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/ind
 import type { RecoveryTarget } from './core/events.ts';
 import type { LogEntry, LogPosition, Seat } from './core/raft/entry.ts';
 import type { TermAndVote } from './core/raft/persistent-state.ts';
+import { readLogVersion } from './version.ts';
 import { readLogId, readMembership, readRaftEntries, wireVersion, writeMembership } from './wire.ts';
 
 /**
@@ -32,17 +33,18 @@ export interface RaftSnapshotHeader {
 }
 
 /**
- * `state`: the state machine's own bytes. `requests`: remembered responses. `entries`: the entries after the
- * snapshot.
+ * `version`: the log's version, unless it is the first. `state`: the state machine's own bytes. `requests`:
+ * remembered responses. `entries`: the entries after the snapshot.
  */
 export type SnapshotChunk =
   | { readonly kind: 'head'; readonly head: RaftSnapshotHeader }
+  | { readonly kind: 'version'; readonly version: number }
   | { readonly kind: 'state'; readonly bytes: Uint8Array }
   | { readonly kind: 'requests'; readonly bytes: Uint8Array }
   | { readonly kind: 'entries'; readonly entries: readonly LogEntry[] };
 
 const kinds = { owner: 1, ballot: 2, entries: 3, marks: 4, bound: 5 } as const;
-const chunkKinds = { head: 1, state: 2, requests: 3, entries: 4 } as const;
+const chunkKinds = { head: 1, state: 2, requests: 3, entries: 4, version: 5 } as const;
 
 /** The version of a snapshot header that ends with the log's id. One without an id keeps `wireVersion`. */
 const boundHeadVersion = 2;
@@ -106,6 +108,9 @@ export function encodeRaftSnapshotChunk(chunk: SnapshotChunk): Uint8Array {
     case 'head':
       writeHead(chunk.head);
       break;
+    case 'version':
+      writer.varint(chunk.version);
+      break;
     case 'state':
     case 'requests':
       writer.bytes(chunk.bytes);
@@ -126,6 +131,11 @@ export function decodeRaftSnapshotChunk(bytes: Uint8Array): SnapshotChunk {
       const head = readHead(reader);
       reader.end();
       return { kind: 'head', head };
+    }
+    case chunkKinds.version: {
+      const version = readLogVersion(reader);
+      reader.end();
+      return { kind: 'version', version };
     }
     case chunkKinds.state:
       return { kind: 'state', bytes: reader.rest() };

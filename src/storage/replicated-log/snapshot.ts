@@ -8,6 +8,7 @@ import {
   isEntriesChunk,
   type RaftSnapshotHeader,
 } from './records.ts';
+import { logVersions } from './version.ts';
 
 /**
  * Captures a replica's current state, to be read in chunks while it keeps running. A snapshot for its own
@@ -18,12 +19,13 @@ export function createSnapshotSource(
   { batchBytesMax }: LogBuffers,
   hasTail: boolean,
 ): () => Uint8Array | undefined {
-  const { index } = applied;
+  const { index, version } = applied;
   const head = state.head(index);
   const parts = applied.snapshot();
   const tail = hasTail ? state.log.tail(index) : [];
   function* chunks(): Generator<Uint8Array, undefined> {
     yield encodeRaftSnapshotChunk({ kind: 'head', head });
+    if (version > logVersions.first) yield encodeRaftSnapshotChunk({ kind: 'version', version });
     for (const kind of ['state', 'requests'] as const) {
       const next = parts[kind];
       for (let bytes = next(); bytes !== undefined; bytes = next())
@@ -55,7 +57,11 @@ function* batches(entries: readonly LogEntry[], bytesMax: number): Generator<rea
 /** Reassembles the chunks of `createSnapshotSource`. */
 export class SnapshotReader {
   head: RaftSnapshotHeader | undefined;
-  readonly chunks: Record<'state' | 'requests', Uint8Array[]> = { state: [], requests: [] };
+  readonly chunks: { version: number; state: Uint8Array[]; requests: Uint8Array[] } = {
+    version: logVersions.first,
+    state: [],
+    requests: [],
+  };
   readonly entries: LogEntry[] = [];
   bytes = 0;
 
@@ -64,6 +70,7 @@ export class SnapshotReader {
     this.bytes += bytes.byteLength;
     const chunk = decodeRaftSnapshotChunk(bytes);
     if (chunk.kind === 'head') this.head = chunk.head;
+    else if (chunk.kind === 'version') this.chunks.version = chunk.version;
     else if (chunk.kind === 'entries') for (const entry of chunk.entries) this.entries.push(entry);
     else {
       // Validate the requests now, before they replace any state.

@@ -1,17 +1,19 @@
 import { type ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import type { LogEntry, Seat } from './core/raft/entry.ts';
 import { limits } from './limits.ts';
+import { readLogVersion } from './version.ts';
 
 /**
  * The encoding of entries, shared by the journal and by messages so that each entry is encoded once. An entry
  * starts with `kind term`. A command continues with `request length command`, and a membership entry with
  * `count (id address isVoter)*`. The entry that proposes the log's id is a membership entry followed by that
- * id. Numbers are LEB128, and strings are UTF-8 with their length. This is version 1; a change needs a new
- * kind or version, and a way to read the old one.
+ * id. One that raises the log's version is followed by that version, and by an id if it proposes one too.
+ * Numbers are LEB128, and strings are UTF-8 with their length. This is version 1 of the encoding; a change
+ * needs a new kind or version, and a way to read the old one.
  */
 export const wireVersion = 1;
 
-const kinds = { empty: 1, command: 2, members: 3, identity: 4 } as const;
+const kinds = { empty: 1, command: 2, members: 3, identity: 4, version: 5 } as const;
 
 /**
  * Entries live as long as the log keeps them, so they use a dedicated writer whose buffers hold no
@@ -51,6 +53,28 @@ export function identityRaftEntry(term: number, seats: readonly Seat[], logId: n
   return { kind: 'members', term, seats, logId, encoded: writer.take() };
 }
 
+export function versionRaftEntry(
+  term: number,
+  seats: readonly Seat[],
+  version: number,
+  logId: number | undefined,
+): LogEntry {
+  writer.u8(kinds.version);
+  writer.varint(term);
+  writeMembership(writer, seats);
+  writer.varint(version);
+  writer.u8(logId === undefined ? 0 : 1);
+  if (logId !== undefined) writer.varint(logId);
+  return {
+    kind: 'members',
+    term,
+    seats,
+    version,
+    ...(logId !== undefined && { logId }),
+    encoded: writer.take(),
+  };
+}
+
 export function readLogId(reader: ByteReader): number {
   const logId = reader.varint();
   if (logId < 1 || logId > limits.logIdMax) throw new MalformedBytes(`${logId} is not the id of a log.`);
@@ -79,6 +103,12 @@ export function readRaftEntry(reader: ByteReader): LogEntry {
       const seats = readMembership(reader);
       const logId = readLogId(reader);
       return { kind: 'members', term, seats, logId, encoded: reader.since(start) };
+    }
+    case kinds.version: {
+      const seats = readMembership(reader);
+      const version = readLogVersion(reader);
+      const identity = reader.u8() === 1 ? { logId: readLogId(reader) } : {};
+      return { kind: 'members', term, seats, version, ...identity, encoded: reader.since(start) };
     }
     default:
       throw new MalformedBytes(`There is no kind ${kind} of entry.`);

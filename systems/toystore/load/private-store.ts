@@ -32,7 +32,7 @@ export async function startPrivateBackEnd(folder: string, start: ProcessStarter)
 
   const ports = await freePorts(limits.privateReplicas);
   const backEnd = { catalog: catalog.address, orders: ports.map((port) => `http://127.0.0.1:${port}`) };
-  const shared = { ...addressVariablesOf(backEnd), DATA_DIR: folder, HOLDFAST_AWAIT_PEERS: 'on' };
+  const shared = { ...addressVariablesOf(backEnd), DATA_DIR: folder };
   await Promise.all(ports.map((port) => start('order', { ...shared, PORT: String(port) })));
   return backEnd;
 }

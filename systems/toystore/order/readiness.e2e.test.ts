@@ -5,14 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
 
-/** Outlasts the second after which an empty replica without peers would be ready. */
 const watchMs = 2_500;
 
-async function threeReplicas(variables) {
+async function threeReplicas() {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-readiness-'));
   const ports = [await freePort(), await freePort(), await freePort()];
   const env = {
-    ...variables,
     DATA_DIR: folder,
     ORDER_ADDRESSES: ports.map((port) => `127.0.0.1:${port}`).join(),
     CATALOG_PORT: String(await freePort()),
@@ -39,8 +37,8 @@ async function expectToStayUnready(replica, problem) {
   expect((await replica.ask('GET', '/health')).status).toBe(200);
 }
 
-it('with HOLDFAST_AWAIT_PEERS, an empty replica is not ready until all members have started', async () => {
-  const { replicas } = await threeReplicas({ HOLDFAST_AWAIT_PEERS: 'on' });
+it('an empty replica is not ready until all members have started', async () => {
+  const { replicas } = await threeReplicas();
   const [first, second, third] = replicas;
 
   await Promise.all([first.start(), second.start()]);
@@ -50,10 +48,10 @@ it('with HOLDFAST_AWAIT_PEERS, an empty replica is not ready until all members h
   for (const replica of replicas) await untilReady(replica);
 });
 
-it('without it, a new log starts one replica at a time, and a wiped replica waits for its copy', async () => {
-  const { replicas, wipe } = await threeReplicas({});
+it('a wiped replica waits for its copy', async () => {
+  const { replicas, wipe } = await threeReplicas();
   const [first, second, third] = replicas;
-  for (const replica of replicas) await untilReady(await replica.start());
+  await Promise.all(replicas.map((replica) => replica.start()));
   for (const replica of replicas) {
     await expect
       .poll(async () => (await replica.ask('GET', '/_holdfast/replica')).body.logId)

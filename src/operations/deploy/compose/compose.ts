@@ -192,7 +192,6 @@ function variablesOf(workload: DeploymentWorkload, instance: string): Record<str
     ...(hasPeers && {
       HOLDFAST_ADVERTISE_HOST: instance,
       HOLDFAST_PEERS: instances.map((each) => `${each}:${port}`).join(),
-      HOLDFAST_AWAIT_PEERS: 'on',
     }),
     ...(spec.role === 'collector' && logstashVariables(spec)),
     ...(postgresVariable && { [postgresVariable]: postgresUrl(name) }),

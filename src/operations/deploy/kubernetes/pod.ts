@@ -145,7 +145,6 @@ function variablesOf(workload: DeploymentWorkload, { project, tlsSecret, ingress
     ...(hasPeers && {
       HOLDFAST_ADVERTISE_HOST: `$(HOLDFAST_INSTANCE).${name}`,
       HOLDFAST_PEERS: instances.map((_, index) => `${name}-${index}.${name}:${port}`).join(),
-      HOLDFAST_AWAIT_PEERS: 'on',
     }),
   };
   return [

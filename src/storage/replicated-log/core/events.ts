@@ -28,6 +28,8 @@ export type ReplicaEvent = { readonly nowMs: number } & (
       readonly type: 'start';
       readonly condition: DiskIntegrityState;
       readonly target?: RecoveryTarget | undefined;
+      /** A folder beside this replica's blank one that holds a log under another id. */
+      readonly neighbour?: string | undefined;
     }
   /** The time given by `wakeAtMs` has come. */
   | { readonly type: 'wake' }

@@ -61,7 +61,16 @@ export function describeReplicaProblem(circumstances: ReplicaCircumstances): str
 }
 
 function describeRecovery(recovery: ReplicaRecovery, { state, linked }: ReplicaCircumstances): string {
-  const { awaited, condition } = recovery;
+  const { awaited, condition, blockingNeighbour } = recovery;
+  if (blockingNeighbour !== undefined) {
+    return (
+      `Replica ${state.id} has no data, and refuses to begin a new log ` +
+      `beside the one in ${blockingNeighbour}. ` +
+      'If the ids have changed, give every replica its former one, which ends the name of its folder. ' +
+      'If that folder belongs to another member, start that member. ' +
+      'To begin a new log, move that folder away and restart this replica.'
+    );
+  }
   if (awaited.length === 0) {
     return 'This replica takes no part until it has recorded a loss of data. If this lasts, check its disk.';
   }

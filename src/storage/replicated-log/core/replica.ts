@@ -68,7 +68,12 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     };
     const state = new StoredState({ id, seats, batchBytesMax: buffers.batchBytesMax, append });
     this.state = state;
-    this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
+    this.applied = new AppliedStateMachine(
+      machine,
+      buffers.requestsMax,
+      options.watch,
+      buffers.requestBytesMax,
+    );
     this.#disk = disk;
     this.#outbox = new AnnouncingOutbox(state);
     this.#peers = new PeerIdentities(state.identity);
@@ -195,7 +200,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     const raft = this.#raft;
     switch (event.type) {
       case 'start':
-        this.#recovery.start(event.condition, event.target);
+        this.#recovery.start(event.condition, event.target, event.neighbour);
         break;
       case 'wake':
         this.#wake();
@@ -291,7 +296,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     const { sender, message } = decoded;
     const identity = identityAnnouncedBy(message);
     if (identity !== undefined) {
-      this.#onIdentity(from, identity);
+      this.#onIdentity(from, identity, sender.mark);
       return;
     }
     const peer = { id: sender.id, address: from };
@@ -312,8 +317,8 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
   }
 
-  #onIdentity(from: string, identity: AnnouncedIdentity): void {
-    this.#peers.hear(from, identity);
+  #onIdentity(from: string, identity: AnnouncedIdentity, version: number): void {
+    this.#peers.hear(from, identity, version);
     const isFromMember = this.state.membership.at(from) !== undefined;
     if (isFromMember && identity.logId !== undefined) this.#recovery.current?.heardOfLog();
 

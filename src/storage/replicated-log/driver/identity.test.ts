@@ -21,6 +21,12 @@ function wipedMajority(log) {
   return { cluster, cut };
 }
 
+/** n2 and n3 begin a log under a list that lacks n1. */
+function beginSecondLog(cluster) {
+  for (const name of ['n2', 'n3']) cluster.restartWith(name, { members: cluster.members.slice(1) });
+  cluster.simulation.runFor(5_000);
+}
+
 const listsOf = (cluster) => cluster.names.map((name) => cluster.texts(name).join());
 
 describe.each([
@@ -29,6 +35,7 @@ describe.each([
 ])('with journals of %s', (_kind, log) => {
   it('two logs refuse each other across restarts, until the operator chooses one', () => {
     const { cluster, cut } = wipedMajority(log);
+    beginSecondLog(cluster);
     for (const text of ['a', 'b']) cluster.propose('n3', text);
     cut.mend();
     cluster.simulation.runFor(10_000);
@@ -40,6 +47,7 @@ describe.each([
     expect(cluster.log('n1').status().problem).toMatch(/different log than n[23].*Decide which/);
     expect(cluster.log('n3').status().problem).toMatch(/different log than n1.*Decide which/);
 
+    for (const name of ['n2', 'n3']) cluster.restartWith(name, {});
     replaceDisks(cluster, ['n2', 'n3']);
     cluster.simulation.runFor(10_000);
     expect(listsOf(cluster)).toEqual(['old', 'old', 'old']);
@@ -47,8 +55,8 @@ describe.each([
   });
 });
 
-it('empty disks that wait for all members start no second log', () => {
-  const { cluster, cut } = wipedMajority({ firstStartPatienceMs: Infinity });
+it('a majority of empty disks starts no second log', () => {
+  const { cluster, cut } = wipedMajority();
   expect(cluster.log('n3').status().problem).toContain('waits for replica 1');
 
   cut.mend();

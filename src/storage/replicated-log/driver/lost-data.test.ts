@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { limits } from '../limits.ts';
 import { RaftTestCluster } from '../testing/cluster.ts';
 
 const oneEntryAtATime = { batchBytesMax: 1, messagesInFlightMax: 1 };
@@ -29,7 +28,7 @@ function grownFromOne(buffers) {
   for (const name of ['n2', 'n3']) cluster.names.push(name);
   cluster.restartWith('n1', { members: cluster.members });
   cluster.leader();
-  for (const id of [2, 3]) cluster.boot(`n${id}`, { firstStartPatienceMs: Infinity });
+  for (const id of [2, 3]) cluster.boot(`n${id}`);
   for (const id of [2, 3]) add(cluster, id);
   cluster.until(() => cluster.isLeading('n3'), 'n3 leads');
   cluster.propose('n3', 'last');
@@ -106,21 +105,21 @@ it('an empty replica waits for a learner that its only peer does not know to be 
 });
 
 it.each([
-  ['for a few seconds by default', undefined, true],
-  ['until it is dropped from the list, if it must wait for all', Infinity, false],
-])('an empty one of two voters waits for a removed replica %s', (_when, firstStartPatienceMs, goesOn) => {
-  const cluster = RaftTestCluster.ready(3, { log: { firstStartPatienceMs } });
-  cluster.propose('n3', 'a');
+  ['recovers if the other of two voters is intact', 3, ['n2'], true],
+  ['waits if most voters have lost their data', 4, ['n2', 'n3'], false],
+])('an empty replica whose list names a removed one %s', (_what, size, wiped, goesOn) => {
+  const cluster = RaftTestCluster.ready(size);
+  cluster.propose(`n${size}`, 'a');
   cluster.crash('n1');
-  cluster.change('n3', { kind: 'remove', id: 1 });
+  cluster.change(`n${size}`, { kind: 'remove', id: 1 });
 
-  wipe(cluster, 'n2');
+  for (const name of wiped) wipe(cluster, name);
   cluster.simulation.runFor(10_000);
   expect(isReady(cluster, 'n2')).toBe(goesOn);
   if (goesOn) return;
 
   expect(cluster.log('n2').status().problem).toContain('restart this one without it in the list');
-  cluster.restartWith('n2', { members: cluster.members.slice(1) });
+  for (const name of wiped) cluster.restartWith(name, { members: cluster.members.slice(1) });
   cluster.until(() => cluster.texts('n2').includes('a'), 'n2 has its copy');
 });
 
@@ -153,11 +152,10 @@ describe('readiness', () => {
     expect(cluster.propose(cluster.leader(), 'a')).toMatchObject({ kind: 'applied' });
   });
 
-  it('the fourth of five replicas that start in turn says to start all before waiting', () => {
+  it('a replica of a new log names the missing one, and says to start all before waiting', () => {
     const cluster = new RaftTestCluster(0);
     cluster.names.push('n1', 'n2', 'n3', 'n4', 'n5');
     for (const name of ['n1', 'n2', 'n3']) cluster.boot(name);
-    cluster.leader();
 
     cluster.boot('n4');
     cluster.simulation.runFor(10_000);
@@ -168,19 +166,6 @@ describe('readiness', () => {
 
     cluster.boot('n5');
     cluster.until(() => cluster.names.every((name) => isReady(cluster, name)), 'all are ready');
-  });
-
-  it.each([
-    ['soon', undefined, true],
-    ['never, if it must wait for all', Infinity, false],
-  ])('an empty replica that finds no peer is ready %s', (_when, firstStartPatienceMs, isReadyAlone) => {
-    const cluster = new RaftTestCluster(0, { log: { firstStartPatienceMs } });
-    cluster.names.push('n1', 'n2', 'n3');
-    cluster.boot('n1');
-    expect(isReady(cluster, 'n1')).toBe(false);
-
-    cluster.simulation.runFor(2 * limits.blankReadyMs);
-    expect(cluster.statuses.at(-1).isReady).toBe(isReadyAlone);
   });
 
   it('an intact replica is ready while a peer is down', () => {

@@ -18,6 +18,7 @@ import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeRaftJournalRecord } from '../records.ts';
 import { SnapshotReader } from '../snapshot.ts';
+import { findNeighbouringLog } from './neighbours.ts';
 import { PendingRecoveryMarkerFile } from './recovery-marker.ts';
 import { type LogEvent, type LogStatus, ReplicatedLog } from './replicated-log.ts';
 
@@ -46,11 +47,6 @@ export interface ReplicatedLogOptions {
   readonly buffers?: Partial<LogBuffers> | undefined;
   /** See `recallPatienceMs` in limits.ts. */
   readonly recallPatienceMs?: number | undefined;
-  /**
-   * How long a majority of empty disks waits for the other members before it starts a new log; 5 s by
-   * default. `Infinity` waits for all of them, and an empty replica is not ready meanwhile.
-   */
-  readonly firstStartPatienceMs?: number | undefined;
   /** Adds a span to a proposal's trace when the proposal is replicated to this replica. */
   readonly handleTraced?: HandleTraced | undefined;
   /** Observes applied entries, for tests. */
@@ -131,7 +127,7 @@ class Opening {
   #opened(outcome: OpenOutcome, onDamage: 'stop' | 'truncate'): void {
     if (outcome.ok) {
       const problem = this.#replaying.finish() ?? this.#wrongOwner();
-      if (problem === undefined) this.#run(outcome.journal);
+      if (problem === undefined) this.#lookBesideFolder(outcome.journal);
       else outcome.journal.close(() => this.#fail(problem));
       return;
     }
@@ -145,6 +141,25 @@ class Opening {
         else this.#fail(`${message} That cannot be written down: ${failure} See to the disk.`);
       });
     }
+  }
+
+  /** A replica that is blank may be so only because its id has changed. */
+  #lookBesideFolder(journal: Journal): void {
+    const { host, id, folder } = this.#options;
+    if (folder === undefined || this.#conditionOf(this.#replaying.replica) !== 'blank') {
+      this.#run(journal);
+      return;
+    }
+
+    findNeighbouringLog(host.disk, folder, id, (outcome) => {
+      if (outcome.ok) {
+        this.#run(journal, outcome.value);
+        return;
+      }
+
+      const what = `The folders beside ${folder}, which may hold this log, cannot be read`;
+      journal.close(() => this.#fail(`${what}: ${outcome.failure.message} See to the disk.`));
+    });
   }
 
   /** Moves aside a journal whose beginning is unreadable. The peers have all of its data. */
@@ -182,7 +197,7 @@ class Opening {
     });
   }
 
-  #run(journal: Journal | undefined): void {
+  #run(journal: Journal | undefined, neighbour?: string): void {
     const { host, id, members, clusterKey, handleTraced } = this.#options;
     const { onStatus = ignore, observe = ignore } = this.#options;
     const { replica, snapshotBytes } = this.#replaying;
@@ -193,6 +208,7 @@ class Opening {
       labels: this.#options.machine,
       condition: this.#conditionOf(replica),
       recoveryTarget: this.#recoveryTarget,
+      neighbour,
       journal,
       note: this.#marker,
       snapshotBytes,
@@ -240,7 +256,6 @@ class Opening {
       disk: new DiskHealth(limits.flushOverdueMs),
       buffers: this.#buffers,
       recallPatienceMs,
-      firstStartPatienceMs: this.#options.firstStartPatienceMs,
       watch,
     });
     return new Replaying(replica);

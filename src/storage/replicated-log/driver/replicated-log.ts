@@ -73,6 +73,8 @@ export interface ReplicatedLogDependencies {
   readonly labels?: CommandLabels | undefined;
   readonly condition: DiskIntegrityState;
   readonly recoveryTarget?: RecoveryTarget | undefined;
+  /** See `findNeighbouringLog`. */
+  readonly neighbour?: string | undefined;
   readonly journal: Journal | undefined;
   readonly note: PendingRecoveryMarkerFile | undefined;
   readonly snapshotBytes: number;
@@ -128,9 +130,9 @@ export class ReplicatedLog {
   /** Starts the replica. Call it once, right after construction. */
   start(): void {
     this.#keepLinks();
-    const { condition, recoveryTarget, host, labels = {} } = this.#parts;
+    const { condition, recoveryTarget, neighbour, host, labels = {} } = this.#parts;
     host.messages?.track('log', () => notedStateOf(this.#replica, labels), describeLogChange);
-    this.#dispatch({ type: 'start', condition, target: recoveryTarget });
+    this.#dispatch({ type: 'start', condition, target: recoveryTarget, neighbour });
     this.#reportProgress();
   }
 
@@ -162,9 +164,9 @@ export class ReplicatedLog {
 
   /**
    * Proposes a command at the leader. `done` is called when it is durable on a majority and applied here.
-   * `request` is an idempotency key of 1 to 64 characters: a repeat at any replica gets the first result. The
-   * command is copied. `traceparent` links the replication to a trace. Throws `invalid_argument` for a
-   * command over 1 MiB, or a longer key.
+   * `request` is an idempotency key of 1 to 64 characters: a repeat at any replica gets the first result, or
+   * `result-dropped`. The command is copied. `traceparent` links the replication to a trace. Throws
+   * `invalid_argument` for a command over 1 MiB, or a longer key.
    */
   propose(command: Uint8Array, done: (result: Proposed) => void, request = '', traceparent?: string): void {
     const { commandBytesMax, requestCharactersMax } = limits;

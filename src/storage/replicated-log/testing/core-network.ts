@@ -11,7 +11,12 @@ import type {
 } from '../core/raft/effects.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
-import { decodeRaftMessage, identityAnnouncedBy, type RaftMessage } from '../messages.ts';
+import {
+  decodeRaftMessage,
+  encodeRaftMessage,
+  identityAnnouncedBy,
+  type RaftMessage,
+} from '../messages.ts';
 import { encodeRaftJournalRecord, type RaftJournalRecord } from '../records.ts';
 import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 import { collectChunks, InMemoryReplicaJournal } from './core-disk.ts';
@@ -52,7 +57,7 @@ export class ManuallySteppedRaftNetwork {
   readonly reports: (Report & { readonly at: string })[] = [];
   readonly answers = new Map<RequestCorrelationHandle, ProposalResult | ReadResult | ChangeResult>();
   readonly buffers: LogBuffers;
-  /** The replicas that announce no identity, like those of 0.6.0. */
+  /** The replicas that announce no log version, like those of 0.10.0. */
   readonly olderReplicas = new Set<string>();
   readonly #options: ManuallySteppedRaftOptions;
   readonly #disks = new Map<string, InMemoryReplicaJournal>();
@@ -320,9 +325,10 @@ export class ManuallySteppedRaftNetwork {
         if (!this.#links.has(nameOfLink(at, to))) break;
 
         const parcel = { type: 'message', from: at, to, kind, payload } as const;
-        const isAnnouncement = identityAnnouncedBy(decodeRaftMessage(kind, payload).message) !== undefined;
-        if (!isAnnouncement) this.parcels.push(parcel);
+        const { sender, message } = decodeRaftMessage(kind, payload);
+        if (identityAnnouncedBy(message) === undefined) this.parcels.push(parcel);
         else if (!this.olderReplicas.has(at)) this.deliver(parcel);
+        else this.deliver({ ...parcel, payload: encodeRaftMessage(message, { ...sender, mark: 0 }) });
         break;
       }
       case 'send-snapshot':

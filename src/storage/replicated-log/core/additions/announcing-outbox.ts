@@ -4,6 +4,7 @@ import {
   type RaftMessage,
   raftMessageKinds,
 } from '../../messages.ts';
+import { latestLogVersion } from '../../version.ts';
 import type { ReplicaEffect, Report } from '../events.ts';
 import { RaftOutbox } from '../raft/outbox.ts';
 import type { StoredState } from './stored-state.ts';
@@ -81,8 +82,8 @@ export class AnnouncingOutbox extends RaftOutbox {
     if (this.#toldIdentities.get(to) === round) return;
     this.#toldIdentities.set(to, round);
 
-    // The header has no mark, because a peer of another log must not remember this replica.
-    const payload = encodeRaftMessage({ kind: 'heard', term: 0, round }, { id, mark: 0 });
+    // The version takes the place of the mark, because a peer of another log must not remember this replica.
+    const payload = encodeRaftMessage({ kind: 'heard', term: 0, round }, { id, mark: latestLogVersion });
     this.#effects.push({ type: 'send', to, kind: raftMessageKinds.heard, payload });
   }
 }

@@ -2,7 +2,7 @@ import type { LogEntry } from '../raft/entry.ts';
 import type { RaftFollower } from '../raft/follower.ts';
 import type { RaftHooks } from '../raft/hooks.ts';
 import type { AdditionsContext } from './context.ts';
-import { dueIdentityEntry, noOpOrMembersEntry } from './founding.ts';
+import { dueIdentityEntry, dueVersionEntry, noOpOrMembersEntry } from './founding.ts';
 import { admitEntries, admitSnapshot } from './leader-conflicts.ts';
 import type { NonVoterRules } from './non-voter.ts';
 import { PreferredLeaderPolicy } from './preferred-leader.ts';
@@ -38,9 +38,10 @@ export function createRaftHooks(
 
     firstEntry: () => identityEntry() ?? noOpOrMembersEntry(context),
     dueEntry() {
-      // The entry with the id repeats the members, so it waits until no change of them is in progress.
+      // These entries repeat the members, so they wait until no change of them is in progress.
       const areMembersCommitted = applied.index >= state.membership.index;
-      return areMembersCommitted ? identityEntry() : undefined;
+      if (!areMembersCommitted || !nonVoter.mayAppend()) return undefined;
+      return dueIdentityEntry(context) ?? dueVersionEntry(context);
     },
     mayAppend: () => nonVoter.mayAppend(),
     mayCommit: () => nonVoter.mayCommit(),

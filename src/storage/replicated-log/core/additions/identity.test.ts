@@ -8,22 +8,6 @@ import { identityRaftEntry } from '../../wire.ts';
 const three = ['r1', 'r2', 'r3'];
 const boundIds = (network) => three.map((address) => network.replica(address).state.identity.boundId);
 
-it('an existing group gets its id once every member is reachable and supports ids', () => {
-  const network = new ManuallySteppedRaftNetwork(three);
-  network.olderReplicas.add('r1');
-  for (const address of three) network.start(address);
-  network.pass(2_000);
-  network.crash('r1');
-  network.pass(2_000);
-  expect(network.replica('r3').isLeading).toBe(true);
-  expect(network.replica('r3').state.identity.logId).toBeUndefined();
-
-  network.olderReplicas.clear();
-  network.start('r1');
-  network.pass(2_000);
-  expect(boundIds(network)).toEqual([1, 1, 1]);
-});
-
 it('an uncommitted id is replaced by that of the next leader', () => {
   const network = ManuallySteppedRaftNetwork.ready(three);
   network.elect('r3');
@@ -60,7 +44,7 @@ it('the formats of an id do not change', () => {
   expect(announcementRoundOf({ logId: 300, isBound: true })).toBe(601);
 });
 
-it('a removed leader of a log without an id can stand again after a second restart', () => {
+it('a removed leader of a log of 0.10.0 can stand again after a second restart', () => {
   const network = new ManuallySteppedRaftNetwork(['r1', 'r2']);
   network.olderReplicas.add('r1');
   for (const address of network.addresses) network.start(address);

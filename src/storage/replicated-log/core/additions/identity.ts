@@ -37,26 +37,29 @@ const leadingKinds: readonly RaftMessage['kind'][] = ['request-vote', 'append', 
 
 /**
  * The identities of the connected peers. A peer announces its own before any other message, and again when
- * it changes. A replica of 0.6.0 or earlier announces none, and cannot read an entry with an id.
+ * it changes. With it comes the latest log version that the peer knows.
  */
 export class PeerIdentities {
   readonly #own: LogIdentity;
   readonly #announced = new Map<string, AnnouncedIdentity>();
+  /** A version outlasts its link, so the members need not all be reachable at the same moment. */
+  readonly #versions = new Map<string, number>();
 
   constructor(own: LogIdentity) {
     this.#own = own;
   }
 
-  hear(address: string, identity: AnnouncedIdentity): void {
+  hear(address: string, identity: AnnouncedIdentity, version: number): void {
     this.#announced.set(address, identity);
+    this.#versions.set(address, version);
   }
 
   unlink(address: string): void {
     this.#announced.delete(address);
   }
 
-  supportsIds(address: string): boolean {
-    return this.#announced.has(address);
+  knowsVersion(address: string, version: number): boolean {
+    return (this.#versions.get(address) ?? 0) >= version;
   }
 
   logIdOf(address: string): number | undefined {

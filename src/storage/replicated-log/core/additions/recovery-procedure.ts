@@ -7,8 +7,6 @@ import { reportedSeats } from './witnesses.ts';
 export interface RecoveryTimeouts {
   /** How long a replica with an intact disk waits for its peers to report whether it has lost data. */
   readonly recallPatienceMs: number;
-  /** How long a majority of empty disks waits for the other members before it starts a new log. */
-  readonly firstStartPatienceMs?: number | undefined;
 }
 
 /**
@@ -49,10 +47,9 @@ export class RecoveryProcedure {
     return floor === undefined || compareLogPositions(last, floor) >= 0;
   }
 
-  start(condition: DiskIntegrityState, target: RecoveryTarget | undefined): void {
+  start(condition: DiskIntegrityState, target: RecoveryTarget | undefined, neighbour?: string): void {
     const { state, outbox } = this.#context;
-    const { recallPatienceMs, firstStartPatienceMs } = this.#timeouts;
-    this.#current = new ReplicaRecovery(state, condition, recallPatienceMs, firstStartPatienceMs);
+    this.#current = new ReplicaRecovery(state, condition, this.#timeouts.recallPatienceMs, neighbour);
     this.#current.start(outbox.nowMs, target);
 
     if (condition === 'doubted') outbox.report({ type: 'doubt', why: 'damaged' });
@@ -97,6 +94,9 @@ export class RecoveryProcedure {
 
   /** Tells a peer how far this replica is, and which mark of that peer it remembers. */
   respondTo(peer: Member): void {
+    // The peers would begin a new log if this replica told them that it is blank.
+    if (this.#current?.blockingNeighbour !== undefined) return;
+
     const { state, outbox } = this.#context;
     outbox.send(peer.address, {
       kind: 'recalled',

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../../limits.ts';
 import { ManuallySteppedRaftNetwork } from '../../testing/core-network.ts';
 import { formatRaftLogShorthand } from '../../testing/entries.ts';
+import { commandRaftEntry } from '../../wire.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
@@ -158,28 +159,21 @@ describe('a replica that has lost its data', () => {
   });
 });
 
-it.each([
-  ['with', []],
-  ['without', three],
-])('a replica whose peers started a new log stays out until they adopt its log, %s ids', (_ids, older) => {
-  const network = new ManuallySteppedRaftNetwork(three);
-  for (const address of older) network.olderReplicas.add(address);
-  for (const address of three) network.start(address);
-  network.pass(1_000);
-  network.propose('r3', 'x');
-  for (let at = 0; at < limits.promisesHeardMin; at++) network.propose('r3', `${at}`);
-  network.pass(300);
-  for (const address of three) network.crash(address);
-  for (const address of ['r1', 'r2']) {
-    network.disk(address).wipe();
-    network.start(address);
-  }
-  network.pass(limits.firstStartPatienceMs + 1_000);
+it('a replica of a log without an id stays out of another log until its peers adopt its own', () => {
+  const ballot = { kind: 'ballot', ballot: { term: 1, vote: 'nobody' } };
+  const entries = Array.from({ length: limits.promisesHeardMin + 1 }, (_, at) => ({
+    kind: 'entries',
+    first: at + 1,
+    entries: [commandRaftEntry(1, Buffer.from('x'), '')],
+  }));
+  const journals = { r1: [ballot], r2: [ballot], r3: [ballot, ...entries] };
+  const network = ManuallySteppedRaftNetwork.ready(three, { journals }, ['r1', 'r2']);
+  network.pass(3_000);
   network.propose('r2', 'new');
   network.start('r3');
   network.pass(5_000);
   expect(network.reports).toContainEqual({ type: 'stranger', at: 'r3' });
-  expect(network.replica('r3').state.log.lastIndex).toBe(limits.promisesHeardMin + 2);
+  expect(network.replica('r3').state.log.lastIndex).toBe(entries.length);
   expect(network.replica('r3').problem).toMatch('Decide which log counts');
   expect([network.texts('r1'), network.texts('r2')]).toEqual([['new'], ['new']]);
   for (const address of ['r1', 'r2']) {
@@ -325,29 +319,21 @@ describe('a new group', () => {
     expect(network.nowMs).toBe(0);
   });
 
-  it('a new group starts with only a majority after the first-start timeout', () => {
+  it('a new group waits for its last replica, without a busy loop', () => {
     const network = ManuallySteppedRaftNetwork.ready(three, {}, ['r1', 'r2']);
-    network.pass(limits.firstStartPatienceMs - 1);
+    // This fails if a replica keeps asking to be woken immediately.
+    network.pass(4 * limits.listedPatienceMs);
     expect(network.reports).toEqual([]);
-    network.pass(1_000);
-    expect(network.replica('r2').role).toBe('leader');
-  });
-
-  it('a new group does not start or busy-loop without a majority', () => {
-    const network = ManuallySteppedRaftNetwork.ready(three, {}, ['r1']);
-    // This fails if the replica keeps asking to be woken immediately.
-    network.pass(2 * limits.firstStartPatienceMs);
-    expect(network.reports).toEqual([]);
-    network.start('r2');
-    network.pass(limits.firstStartPatienceMs + 1_000);
-    expect(['r1', 'r2'].map((address) => network.replica(address).role)).toContain('leader');
+    network.start('r3');
+    network.pass(2_000);
+    expect(network.replica('r3').role).toBe('leader');
   });
 });
 
 it('a recovering replica does not busy-loop after a process pause', () => {
   const network = ManuallySteppedRaftNetwork.ready(three, {}, ['r1']);
   network.do('r1', { type: 'paused', pausedMs: 300 });
-  network.pass(limits.firstStartPatienceMs - 1);
+  network.pass(limits.listedPatienceMs - 1);
   expect(network.reports).toEqual([]);
 });
 

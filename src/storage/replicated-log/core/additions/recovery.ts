@@ -2,7 +2,7 @@ import { limits } from '../../limits.ts';
 import type { DiskIntegrityState, RecoveryTarget } from '../events.ts';
 import { compareLogPositions, type LogPosition, type Member } from '../raft/entry.ts';
 import type { StoredState } from './stored-state.ts';
-import { findWitnesses, type RecoveryResponse, type Witnesses } from './witnesses.ts';
+import { findWitnesses, isFromIntactVoter, type RecoveryResponse, type Witnesses } from './witnesses.ts';
 
 export type ReplicaRecoveryStatus =
   | 'waiting'
@@ -36,12 +36,13 @@ export type ReplicaRecoveryStatus =
  * A copy passes through every earlier membership, in which this replica may even be the only voter. So the
  * floor and the members of that time are stored before the copy begins, and outlast a restart.
  *
- * A new group starts the same way: every replica finds that all disks are empty.
+ * A new group starts the same way: every replica finds that all disks are empty. No timeout ends that
+ * wait, because a silent replica may hold a log.
  */
 export class ReplicaRecovery {
   readonly #state: StoredState;
   readonly #timeoutMs: number;
-  readonly #firstStartMs: number;
+  readonly #neighbour: string | undefined;
   /**
    * Responses are keyed by address, because a responder may be missing from the membership stored on this
    * disk.
@@ -66,13 +67,8 @@ export class ReplicaRecovery {
   #isOver = false;
   #hasTimedOut = false;
 
-  constructor(
-    state: StoredState,
-    condition: DiskIntegrityState,
-    timeoutMs: number,
-    firstStartMs: number = limits.firstStartPatienceMs,
-  ) {
-    this.#firstStartMs = firstStartMs;
+  constructor(state: StoredState, condition: DiskIntegrityState, timeoutMs: number, neighbour?: string) {
+    this.#neighbour = neighbour;
     this.#state = state;
     this.#condition = condition;
     this.#timeoutMs = timeoutMs;
@@ -101,13 +97,18 @@ export class ReplicaRecovery {
     return this.#condition === 'doubted' && this.isQuerying;
   }
 
-  /** Whether the disk has all that it may have held, or the group appears to be new. */
+  /** Whether the disk has all that it may have held, or the group is new. */
   get isReady(): boolean {
     if (this.#condition === 'doubted') return this.#isCleared;
-    if (this.#condition === 'whole' || this.#isOver) return true;
+    return this.#condition === 'whole' || this.#isOver;
+  }
 
-    const awaitsAllMembers = this.#firstStartMs === Number.POSITIVE_INFINITY;
-    return !awaitsAllMembers && this.#judgedMs - this.#sinceMs >= limits.blankReadyMs;
+  /**
+   * The folder that keeps a blank replica from beginning a log. It may be this replica's own, under a former
+   * id. It may also be a peer's, so the replica can still join a log that a peer has.
+   */
+  get blockingNeighbour(): string | undefined {
+    return this.#condition === 'blank' ? this.#neighbour : undefined;
   }
 
   /** The replicas that are being queried. */
@@ -266,16 +267,27 @@ export class ReplicaRecovery {
 
   get #enoughAtMs(): number {
     const isIntact = this.#condition === 'whole';
-    return this.#roundSinceMs + (isIntact ? this.#timeoutMs : this.#firstStartMs);
+    return this.#roundSinceMs + (isIntact ? this.#timeoutMs : limits.listedPatienceMs);
   }
 
   #isRoundOver(nowMs: number): boolean {
+    if (this.blockingNeighbour !== undefined) return false;
     if (this.awaited.length === 0) return true;
-    if (nowMs < this.#enoughAtMs) return false;
-    if (this.#condition === 'whole') return true;
+    if (this.#condition === 'blank' || nowMs < this.#enoughAtMs) return false;
+    return this.#condition === 'whole' || this.#mayOmitListedReplicas();
+  }
 
-    const lacksMember = this.#witnesses().members.some(({ address }) => !this.#responded.has(address));
-    if (this.#condition === 'doubted' && lacksMember) return false;
+  /**
+   * Whether the silent replicas can be taken for removed ones that are still listed. Had these voters added
+   * one of them, an intact half of the voters would know.
+   */
+  #mayOmitListedReplicas(): boolean {
+    const { seats, members } = this.#witnesses();
+    if (members.some(({ address }) => !this.#responded.has(address))) return false;
+
+    const voters = seats.filter(({ isVoter }) => isVoter);
+    const intactVoters = voters.filter(({ address }) => isFromIntactVoter(this.#responses.get(address)));
+    if (2 * intactVoters.length < voters.length) return false;
 
     // The disk does not say who else there is, so a majority of the configured replicas must have responded.
     const { membership, id } = this.#state;

@@ -71,7 +71,7 @@ describe('AppliedState', () => {
     const { state, requests } = applied.snapshot();
     const list = new ListStateMachine();
     const again = new AppliedStateMachine(list, 10, undefined);
-    again.restore(1, { state: collectChunks(state), requests: collectChunks(requests) });
+    again.restore(1, { version: 1, state: collectChunks(state), requests: collectChunks(requests) });
     expect(again.index).toBe(1);
     expect(advanced(again, log)).toEqual(['2 as 1:0']);
     expect(list.texts).toEqual(['a']);

@@ -1,6 +1,7 @@
 import { assert, must } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import type { StateMachine } from '../../machine.ts';
+import { logVersions } from '../../version.ts';
 import type { InMemoryLog } from './log.ts';
 import { type AppliedCommand, DeduplicationTable } from './requests.ts';
 
@@ -9,6 +10,7 @@ export type WatchApplied = (index: number, term: number, command: Uint8Array | u
 
 /** The state in a snapshot: chunks for the state machine, and for the deduplication table. */
 export interface SnapshotStateChunks {
+  readonly version: number;
   readonly state: readonly Uint8Array[];
   readonly requests: readonly Uint8Array[];
 }
@@ -42,16 +44,27 @@ export class AppliedStateMachine {
   readonly #requests: DeduplicationTable;
   readonly #watch: WatchApplied | undefined;
   #index = 0;
+  #version: number = logVersions.first;
 
-  constructor(machine: StateMachine, requestsMax: number, watch: WatchApplied | undefined) {
+  constructor(
+    machine: StateMachine,
+    requestsMax: number,
+    watch: WatchApplied | undefined,
+    requestBytesMax?: number,
+  ) {
     this.#machine = machine;
-    this.#requests = new DeduplicationTable(requestsMax);
+    this.#requests = new DeduplicationTable(requestsMax, requestBytesMax);
     this.#watch = watch;
   }
 
   /** Index of the last applied entry. */
   get index(): number {
     return this.#index;
+  }
+
+  /** The log's version at that index. */
+  get version(): number {
+    return this.#version;
   }
 
   /** All servers: apply each entry up to `commit` (figure 2). `applied` gets the result of each. */
@@ -65,6 +78,7 @@ export class AppliedStateMachine {
       const entry = must(log.entryAt(index), 'a committed entry');
       this.#watch?.(index, entry.term, entry.kind === 'command' ? commandOf(entry) : undefined);
       this.#index = index;
+      if (entry.kind === 'members' && entry.version !== undefined) this.#setVersion(entry.version);
       if (entry.kind === 'command') applied(index, this.#take(commandOf(entry), entry.request, index));
       else applied(index, { index, result: empty });
     }
@@ -75,13 +89,20 @@ export class AppliedStateMachine {
     readonly state: () => Uint8Array | undefined;
     readonly requests: () => Uint8Array | undefined;
   } {
-    return { state: this.#machine.snapshot(), requests: this.#requests.snapshot() };
+    const isUpgraded = this.#version > logVersions.first;
+    return { state: this.#machine.snapshot(isUpgraded), requests: this.#requests.snapshot() };
   }
 
   restore(index: number, chunks: SnapshotStateChunks): void {
+    this.#setVersion(chunks.version);
     this.#requests.restore(chunks.requests);
     this.#machine.restore(chunks.state);
     this.#index = index;
+  }
+
+  #setVersion(version: number): void {
+    this.#version = version;
+    this.#requests.keepsKeys = version >= logVersions.keptKeys;
   }
 
   #take(command: Uint8Array, request: string, index: number): AppliedCommand {

@@ -1,6 +1,6 @@
 import { limits } from '../../limits.ts';
 import { commandRaftEntry } from '../../wire.ts';
-import type { RaftProposal, RequestCorrelationHandle } from './effects.ts';
+import type { ProposalResult, RaftProposal, RequestCorrelationHandle } from './effects.ts';
 import type { RaftContext } from './hooks.ts';
 import type { AppliedCommand } from './requests.ts';
 
@@ -42,7 +42,7 @@ export class PendingCommands {
     this.#requesters.delete(index);
     const entry = state.log.entryAt(index);
     if (entry?.kind === 'command') this.#bytes -= entry.commandBytes;
-    outbox.push({ type: 'answer', requester, answer: { kind: 'applied', ...result } });
+    outbox.push({ type: 'answer', requester, answer: proposalResultOf(result) });
   }
 
   /** Leadership is lost, so this server does not learn whether the commands will be committed. */
@@ -51,4 +51,8 @@ export class PendingCommands {
       this.#context.outbox.push({ type: 'answer', requester, answer: { kind: 'unknown' } });
     }
   }
+}
+
+function proposalResultOf({ index, result }: AppliedCommand): ProposalResult {
+  return result === undefined ? { kind: 'result-dropped', index } : { kind: 'applied', index, result };
 }

@@ -29,6 +29,8 @@ export type Change =
 
 export type ProposalResult =
   | { readonly kind: 'applied'; readonly index: number; readonly result: Uint8Array }
+  /** The key was applied at `index`, so the command was not run again. The first result has been dropped. */
+  | { readonly kind: 'result-dropped'; readonly index: number }
   | { readonly kind: 'not-leader'; readonly leader: Member | undefined }
   | { readonly kind: 'unknown' }
   | { readonly kind: 'refused'; readonly why: 'busy' | 'full' };

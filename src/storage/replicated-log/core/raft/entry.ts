@@ -24,7 +24,8 @@ export interface Seat extends Member {
  * One log entry, of one of three kinds:
  *
  * - `command` is for the state machine.
- * - `members` is a configuration (section 6). Its `logId` means nothing to Raft: see `additions/identity.ts`.
+ * - `members` is a configuration (section 6). Its `logId` and `version` mean nothing to Raft: see
+ *   `additions/founding.ts`.
  * - `empty` is the no-op with which a leader begins its term (section 8).
  */
 export type LogEntry = {
@@ -33,7 +34,12 @@ export type LogEntry = {
   readonly encoded: Uint8Array;
 } & (
   | { readonly kind: 'command'; readonly request: string; readonly commandBytes: number }
-  | { readonly kind: 'members'; readonly seats: readonly Seat[]; readonly logId?: number }
+  | {
+      readonly kind: 'members';
+      readonly seats: readonly Seat[];
+      readonly logId?: number;
+      readonly version?: number;
+    }
   | { readonly kind: 'empty' }
 );
 

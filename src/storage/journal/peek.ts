@@ -1,0 +1,57 @@
+import type { Disk, DiskFile, Done } from '../../foundation/host/index.ts';
+import { parseJournalFileNames, segmentFileName, snapshotFileName } from './names.ts';
+import { awaitDiskOperation, type DiskCoroutine, runDiskCoroutine, tryDiskOperation } from './steps.ts';
+import {
+  dataViewOf,
+  headerBlockBytes,
+  journalFrameHeaderBytes,
+  journalFramePayloadLength,
+} from './wire.ts';
+
+const peekBytes = 16 * 1024;
+
+/** @internal The first chunks of a journal's latest snapshot, or its first records if it has none. */
+export interface JournalBeginning {
+  readonly isSnapshot: boolean;
+  readonly payloads: readonly Uint8Array[];
+}
+
+/**
+ * @internal Reads the beginning of a journal without locking or repairing it, so another process may have it
+ * open. The checksums are not verified.
+ */
+export function peekJournal(disk: Disk, folder: string, done: Done<JournalBeginning>): void {
+  runDiskCoroutine(readBeginning(disk, folder), done);
+}
+
+function* readBeginning(disk: Disk, folder: string): DiskCoroutine<JournalBeginning> {
+  const names = yield* awaitDiskOperation<readonly string[]>((done) => disk.list(folder, done));
+  const { snapshots, segments } = parseJournalFileNames(names);
+  const snapshot = snapshots.map(snapshotFileName).at(-1);
+  const name = snapshot ?? segments.map(segmentFileName).at(0);
+  if (name === undefined) return { isSnapshot: false, payloads: [] };
+
+  const file = yield* awaitDiskOperation<DiskFile>((done) =>
+    disk.open(`${folder}/${name}`, { create: false }, done),
+  );
+  try {
+    const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, peekBytes, done));
+    return { isSnapshot: snapshot !== undefined, payloads: wholePayloadsOf(bytes) };
+  } finally {
+    yield* tryDiskOperation<void>((done) => file.close(done));
+  }
+}
+
+function wholePayloadsOf(bytes: Uint8Array): Uint8Array[] {
+  const view = dataViewOf(bytes);
+  const payloads: Uint8Array[] = [];
+  let offset = headerBlockBytes;
+  while (offset + journalFrameHeaderBytes <= bytes.byteLength) {
+    const length = journalFramePayloadLength(view, offset) ?? 0;
+    const start = offset + journalFrameHeaderBytes;
+    offset = start + length;
+    if (length === 0 || offset > bytes.byteLength) break;
+    payloads.push(bytes.subarray(start, offset));
+  }
+  return payloads;
+}
