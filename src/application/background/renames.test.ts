@@ -44,9 +44,32 @@ it('keeps the position of a renamed consumer, also through a rollback', async ()
   expect(await notesOf(app)).toEqual(['new 2', 'old 1', 'old 3']);
 });
 
+it.each([
+  ['no formerName', undefined],
+  ['a misspelt formerName', 'olld'],
+])('refuses a consumer that takes the place of another with %s', async (_, formerName) => {
+  await using app = await startServices([shop({ consumers: tally('old') })]);
+  await sell(app, 1);
+
+  await expect(release(app, { consumers: tally('new', formerName) })).rejects.toThrow("formerName: 'old'");
+  await app.start(shop({ consumers: tally('new', 'old') }));
+  await sell(app, 2);
+  expect(await notesOf(app)).toEqual(['new 2', 'old 1']);
+});
+
+it('starts a consumer that is declared new from the oldest event, and then needs no marker', async () => {
+  await using app = await startServices([shop({ consumers: tally('old') })]);
+  await sell(app, 1);
+  await release(app, { consumers: tally('new', 'new') });
+  await release(app, { consumers: tally('new') });
+  await sell(app, 2);
+
+  expect(await notesOf(app)).toEqual(['new 1', 'new 2', 'old 1']);
+});
+
 it('refuses a formerName that is added after the consumer has run under its new name', async () => {
   await using app = await startServices([shop({ consumers: tally('old') })]);
-  await release(app, { consumers: tally('new') });
+  await release(app, { consumers: tally('new', 'new') });
 
   await expect(release(app, { consumers: tally('new', 'old') })).rejects.toThrow('Remove its formerName');
 });

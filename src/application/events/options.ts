@@ -18,7 +18,10 @@ export interface Consumer<On, Context, Tables = AnyTables> {
    * those types.
    */
   readonly on: On;
-  /** The name that the consumer had in an earlier release. Its position stays stored under that name. */
+  /**
+   * The name that the consumer had in an earlier release. Its position stays stored under that name. A new
+   * consumer gives its own name, to say that it replaces none that is gone.
+   */
   readonly formerName?: string | undefined;
   /** Runs in a transaction that also moves the consumer's position, so its writes happen exactly once. */
   readonly handle?: (
@@ -63,6 +66,8 @@ export interface ResolvedConsumerConfig {
   readonly name: string;
   /** The key in `consumers`. */
   readonly currentName: string;
+  /** Whether its `formerName` is its own name. */
+  readonly isDeclaredNew: boolean;
   readonly source: string;
   readonly types: ReadonlyMap<string, EventType>;
   readonly isTransactional: boolean;
@@ -146,6 +151,7 @@ function planConsumer(
   return {
     name: formerName,
     currentName: name,
+    isDeclaredNew: consumer.formerName === name,
     source,
     types: new Map(types.map((type) => [type.name, type])),
     isTransactional: handle !== undefined,

@@ -4,9 +4,8 @@ import { eventTables } from '../schema.ts';
 import type { PartitionWorkerDependencies } from './worker.ts';
 
 /**
- * Warns if a new consumer looks like a renamed stored one, because it will handle all retained events again.
- * Throws `failed_precondition` if a `formerName` would make a consumer abandon the position that is stored
- * under its current name.
+ * Throws `failed_precondition` if a consumer would handle events again: a new one looks like a renamed stored
+ * one, or a `formerName` would abandon the position that is stored under the current name.
  */
 export async function checkConsumerRenames(
   plans: readonly ResolvedConsumerConfig[],
@@ -20,7 +19,7 @@ export async function checkConsumerRenames(
     .execute();
   const unclaimed = stored.filter(({ consumer }) => !plans.some(({ name }) => name === consumer));
 
-  for (const { name, currentName, source } of plans) {
+  for (const { name, currentName, source, isDeclaredNew } of plans) {
     if (unclaimed.some(({ consumer }) => consumer === currentName)) {
       const text =
         `The consumer ${currentName} already has a position of its own, and would handle events again ` +
@@ -30,12 +29,14 @@ export async function checkConsumerRenames(
 
     const isNew = !stored.some(({ consumer }) => consumer === name);
     const replaced = unclaimed.filter((row) => row.source === source).map(({ consumer }) => consumer);
-    if (!isNew || replaced.length === 0) continue;
+    if (!isNew || isDeclaredNew || replaced.length === 0) continue;
 
-    scope.log.warn(
-      `The new consumer ${currentName} starts from the oldest event of ${source}, and ` +
-        `${replaced.join(', ')} is gone. If that is a rename, events are handled twice: a renamed ` +
-        'consumer needs a formerName, which `holdfast diff` checks before a release.',
+    throw new HoldfastError(
+      'failed_precondition',
+      `The consumer ${currentName} has no position, and ${replaced.join(', ')} is gone. ` +
+        `If that is a rename, give it formerName: '${replaced[0]}', ` +
+        `or it would handle the events of ${source} again. ` +
+        `If it is new, give it formerName: '${currentName}'.`,
     );
   }
 }
