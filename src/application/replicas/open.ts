@@ -6,6 +6,7 @@ import type { JournalEvent } from '../../storage/journal/index.ts';
 import { countEvents, watchCausalStore, watchReplicatedLog } from '../../storage/metrics/index.ts';
 import type { LogStatus, ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
 import type { ServiceContext } from '../service/index.ts';
+import { deletedJournalProblem } from './journal-events.ts';
 import { logRaftEvents } from './log-events.ts';
 import { addLogRoutes, replicaStatusPath } from './log-routes.ts';
 import { replicaMembershipOf } from './membership.ts';
@@ -80,13 +81,15 @@ export async function openStore(
 function createReadinessReporter(context: ServiceContext): (event: StoreEvent | JournalEvent) => void {
   let copyProblem: string | undefined;
   let diskProblem: string | undefined;
+  let journalProblem: string | undefined;
 
   return (event) => {
     if (event.type === 'readiness') copyProblem = event.isReady ? undefined : awaitsFirstCopy;
     else if (event.type === 'disk-health') diskProblem = event.problem;
+    else if (event.type === 'deleted') journalProblem = deletedJournalProblem;
     else return;
 
-    context.setNotReady?.(diskProblem ?? copyProblem);
+    context.setNotReady?.(journalProblem ?? diskProblem ?? copyProblem);
   };
 }
 
@@ -107,9 +110,15 @@ export async function openLog(
   const numberedFolder = NumberedReplicaFolder.of(context.host.disk, { id, address, folder });
   await numberedFolder?.refuseIfRenumbered();
 
-  const observe = toAll(logRaftEvents(context.log), countEvents(context.meter));
+  let journalProblem: string | undefined;
+  const reportDeletion = ({ type }: { readonly type: string }): void => {
+    if (type !== 'deleted') return;
+    journalProblem = deletedJournalProblem;
+    context.setNotReady?.(journalProblem);
+  };
+  const observe = toAll(logRaftEvents(context.log), countEvents(context.meter), reportDeletion);
   const onStatus = (status: LogStatus): void => {
-    context.setNotReady?.(status.isReady ? undefined : status.problem);
+    context.setNotReady?.(journalProblem ?? (status.isReady ? undefined : status.problem));
     options.onStatus?.(status);
   };
   const all = { ...options, id, members, folder, observe, onStatus };

@@ -8,9 +8,8 @@ import type { AnyTables, Database, DatabaseDefinition } from '../../storage/data
 import type { Allowed, AllowedCallers } from './access/callers.ts';
 import type { NotificationRelay } from './colocation.ts';
 import type { ErrorBody } from './errors.ts';
-import type { DefaultAddresses } from './lifecycle/discovery.ts';
 import type { ServiceLimits } from './limits.ts';
-import type { Addresses, Upstreams } from './outbound/calls.ts';
+import type { Addresses, DefaultAddresses, Upstreams } from './outbound/calls.ts';
 import type { Endpoint } from './requests/endpoints.ts';
 import type { AcceptWebSocket, DirectRoute, MakeFront } from './requests/front.ts';
 import type { ForwardGrpc } from './requests/serving.ts';
@@ -28,6 +27,8 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   readonly discovery: Discovery;
   /** The service's database, open and migrated. Throws if the service declares none. */
   readonly database: Database<Tables>;
+  /** Changes with each `holdfast restore` of the database. `Tokens` then replaces its keys. */
+  readonly restoreId?: string | undefined;
   readonly host: Host;
   readonly log: Logger;
   readonly env: ServiceEnvironment;

@@ -51,7 +51,11 @@ const edited = (bytes, from, to) =>
 
 it('returns what was written, also with long and non-ASCII paths and empty files', async () => {
   const long = `${'größe/'.repeat(60)}file`;
-  expect(await verify(await archiveOf({ [long]: 'one', nothing: '' }))).toEqual(manifest);
+  expect(await verify(await archiveOf({ [long]: 'one', nothing: '' }))).toEqual({
+    ...manifest,
+    identities: new Map(),
+    filledStores: new Set(['data']),
+  });
   expect(await contentsOf(file)).toEqual({ [`data/${long}`]: 'one', 'data/nothing': '' });
 });
 

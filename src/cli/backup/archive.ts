@@ -9,11 +9,17 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
+import * as consumers from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
 import { entries, type ReadEntry } from 'tar';
 import * as z from 'zod';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import {
+  type DataIdentity,
+  identityFileName,
+  type RecordedPlace,
+} from '../../storage/data-folder/index.ts';
 import { limits } from '../limits.ts';
 import { type ArchiveEntry, archiveEntryFromText, archiveEntryOf, tarBytesOf } from './entries.ts';
 
@@ -33,6 +39,8 @@ const schema = z.object({
   services: z.array(z.string()),
   createdAt: z.iso.datetime(),
   stores: z.array(z.string().regex(/^\w[\w-]*$/)),
+  /** The records in the data folder's `places`, which is no store. */
+  places: z.record(z.string().regex(/^\w[\w-]*$/), z.custom<RecordedPlace>()).optional(),
 });
 
 export type BackupManifest = z.infer<typeof schema>;
@@ -40,6 +48,10 @@ export type BackupManifest = z.infer<typeof schema>;
 export interface VerifiedBackupManifest extends BackupManifest {
   /** The major version of PostgreSQL, if the archive contains a PostgreSQL base backup. */
   readonly postgresVersion: string | undefined;
+  /** The identity of the data in each store that has one. */
+  readonly identities: ReadonlyMap<string, DataIdentity>;
+  /** The stores that have more than hidden files. */
+  readonly filledStores: ReadonlySet<string>;
 }
 
 /**
@@ -74,14 +86,22 @@ export async function writeBackupArchive(
 /** Reads the whole archive. Throws `invalid_argument` with a sentence about `name` unless it is intact. */
 export async function verifyBackupArchive(file: FileHandle, name: string): Promise<VerifiedBackupManifest> {
   let postgresVersion: string | undefined;
+  const identities = new Map<string, DataIdentity>();
+  const filledStores = new Set<string>();
   try {
-    const manifest = await readBackupArchive(file, async (_, stored) => {
+    const manifest = await readBackupArchive(file, async (store, stored) => {
       for await (const { path, body } of stored) {
-        for await (const chunk of body ?? [])
-          if (path === 'PG_VERSION') postgresVersion = Buffer.from(chunk).toString().trim();
+        if (!path.startsWith('.')) filledStores.add(store);
+        if (body === undefined) continue;
+        if (path === 'PG_VERSION') postgresVersion = (await consumers.text(body)).trim();
+        else if (path === identityFileName)
+          identities.set(store, (await consumers.json(body)) as DataIdentity);
+        else if (path === 'global/pg_control')
+          identities.set(store, postgresIdentityOf(await consumers.buffer(body)));
+        else for await (const _ of body);
       }
     });
-    return { ...manifest, postgresVersion };
+    return { ...manifest, postgresVersion, identities, filledStores };
   } catch (error) {
     const isCut = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
     const damage = isCut ? 'is truncated' : `is corrupt (${describeError(error)})`;
@@ -89,6 +109,12 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
     throw new HoldfastError('invalid_argument', `${name} ${problem}.`);
   }
 }
+
+/** The control file begins with the identifier that `initdb` gave the cluster. */
+const postgresIdentityOf = (control: Buffer): DataIdentity => ({
+  id: control.toString('hex', 0, 8),
+  isInherited: false,
+});
 
 /** An invalid archive. The message continues a sentence that begins with the archive's name. */
 class Refusal extends Error {}

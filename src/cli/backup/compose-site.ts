@@ -1,13 +1,21 @@
+import { randomUUID } from 'node:crypto';
+import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { entries } from 'tar';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
+import {
+  placesFolderName,
+  type RecordedPlace,
+  restoreIdFileName,
+} from '../../storage/data-folder/index.ts';
 import type { DockerCompose } from '../compose/docker.ts';
 import type { BackupStoreReader, VerifiedBackupManifest } from './archive.ts';
-import { type ArchiveEntry, archiveEntryOf, tarBytesOf } from './entries.ts';
+import { type ArchiveEntry, archiveEntryFromText, archiveEntryOf, tarBytesOf } from './entries.ts';
 import {
   type BackupPlan,
   changedDuringCopyError,
+  goneFileError,
   type ProjectDataLocation,
   type RestorePlan,
 } from './site.ts';
@@ -89,12 +97,12 @@ export class ComposeDataLocation implements ProjectDataLocation {
       (each) => services[each]?.command?.slice(0, 2).join(' ') === 'holdfast run' && !isServer(each),
     );
     this.services = [...new Set(instances.map((each) => each.replace(/-\d+$/, '')))];
-    this.elsewhere = this.#containers.filter((each) => {
-      if (!instances.includes(each) && each !== 'gateway') return false;
+    this.elsewhere = this.#containers.flatMap((each) => {
+      if (!instances.includes(each) && each !== 'gateway') return [];
       const spec = specs.find(({ instance }) => instance === each);
       const variables = { ...spec?.env, ...spec?.deploy?.env, ...services[each]?.environment };
       const url = variables.DATABASE_URL?.replace('{postgres}', variables.HOLDFAST_POSTGRES ?? '');
-      return url && !url.includes(`@${postgres}:`);
+      return url && !url.includes(`@${postgres}:`) ? `${each} (PostgreSQL)` : [];
     });
     this.#stateful = instances.filter((each) =>
       services[each]?.volumes?.some(({ target }) => target === '/data'),
@@ -134,7 +142,7 @@ export class ComposeDataLocation implements ProjectDataLocation {
       },
       copy: async (write) => {
         await this.#checkStopped();
-        await write((store) => this.#copy(store));
+        await write((store) => withRecordedFiles(store, this.#copy(store)));
         await this.#checkStopped();
       },
     };
@@ -185,7 +193,10 @@ export class ComposeDataLocation implements ProjectDataLocation {
       // If the pipe breaks, the container's own error is thrown instead, because it gives the cause.
       await pipeline(tarBytesOf(stored), stdin).finally(() => done);
     });
-    await this.#run(secrets, `rm ${marker} && sync -f /data`);
+    await this.#run(
+      secrets,
+      `echo ${randomUUID()} > /data/${restoreIdFileName} && rm ${marker} && sync -f /data`,
+    );
     await this.#compose.run('up', '-d').catch(({ message }: Error) => {
       throw new HoldfastError('unavailable', `The data is restored, but ${message}`);
     });
@@ -229,6 +240,32 @@ export class ComposeDataLocation implements ProjectDataLocation {
 
   #run(container: string, script: string): Promise<string> {
     return this.#compose.run(...oneOff(container, script));
+  }
+}
+
+/** Passes on a volume's entries. Throws at their end if they lack a SQLite file that the volume records. */
+async function* withRecordedFiles(
+  store: string,
+  stored: AsyncIterable<ArchiveEntry>,
+): AsyncIterable<ArchiveEntry> {
+  const files = new Set<string>();
+  const records = new Map<string, RecordedPlace>();
+
+  for await (const entry of stored) {
+    const [folder, service] = entry.path.split('/');
+    if (entry.size > 0) files.add(entry.path);
+    if (folder !== placesFolderName || service === undefined || service.includes('.') || !entry.body) {
+      yield entry;
+      continue;
+    }
+    const text = await textOf(entry.body);
+    records.set(service, JSON.parse(text));
+    yield archiveEntryFromText(entry.path, text);
+  }
+
+  for (const [service, place] of records) {
+    const isInVolume = 'file' in place && !place.file.startsWith('/') && !place.isAccepted;
+    if (isInVolume && !files.has(place.file)) throw goneFileError(service, `${place.file} in ${store}`);
   }
 }
 

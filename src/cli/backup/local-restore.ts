@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import {
   existsSync,
   lstatSync,
@@ -10,7 +11,11 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { must } from '../../foundation/std/index.ts';
-import { isSqliteFileInUse, restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
+import {
+  isSqliteFileInUse,
+  restoreIdFileName,
+  restoreMarkerPathOf,
+} from '../../storage/data-folder/index.ts';
 import { commandError } from '../invocation.ts';
 import type { BackupStoreReader } from './archive.ts';
 import { syncFolder, writeFolderTree } from './files.ts';
@@ -42,6 +47,7 @@ function withDescendants(path: string): string[] {
 export async function replaceLocalStores(
   stores: readonly LocalStore[],
   read: (reader: BackupStoreReader) => Promise<unknown>,
+  replaceRecords: () => void,
 ): Promise<void> {
   const stagedOf = ({ folder }: LocalStore): string => join(folder, stagingFolderName);
   const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
@@ -57,6 +63,8 @@ export async function replaceLocalStores(
       const store = stores.find((each) => each.name === name);
       return writeFolderTree(stagedOf(must(store, 'a store of the archive')), entries);
     });
+    for (const store of stores.filter(({ name }) => name !== 'engines'))
+      writeFileSync(join(stagedOf(store), restoreIdFileName), randomUUID(), { flush: true });
     checkReplaceable(stores);
 
     for (const root of roots) {
@@ -70,6 +78,7 @@ export async function replaceLocalStores(
       }
       await syncFolder(store.folder);
     }
+    replaceRecords();
     for (const root of roots) {
       rmSync(restoreMarkerPathOf(root));
       await syncFolder(root);

@@ -7,9 +7,16 @@ import { fillVariables, type ProcessSpec } from '../../operations/topology/index
 import {
   claimData,
   dataDirOf,
+  dataHomeAt,
+  ensureDataIdentity,
+  isSqliteFileGone,
+  lastBackupFileName,
   listDataClaims,
+  listRecordedPlaces,
+  type RecordedPlace,
   readRecordedPlace,
   realPathOf,
+  replaceRecordedPlaces,
 } from '../../storage/data-folder/index.ts';
 import { commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
@@ -24,8 +31,8 @@ import { checkReplaceable, replaceLocalStores } from './local-restore.ts';
 import {
   dataDirStore,
   entryNamesOf,
+  hasData,
   type LocalStore,
-  lastBackupFileName,
   localStoresOf,
   storeContains,
 } from './local-stores.ts';
@@ -33,9 +40,10 @@ import type { BackupPauseCommands } from './pause.ts';
 import {
   type BackupPlan,
   changedDuringCopyError,
+  databaseOwnersOf,
+  goneFileError,
+  leftOutText,
   type ProjectDataLocation,
-  postgresBackupAdvice,
-  processesThatMayUseDatabase,
   type RestorePlan,
   type StoreEntries,
 } from './site.ts';
@@ -44,8 +52,6 @@ import {
 const copiedNamesOf = (store: LocalStore): string[] =>
   entryNamesOf(store).filter((name) => store.name !== 'engines' || !/^redis-\d$/.test(name));
 
-const hasData = (store: LocalStore): boolean => entryNamesOf(store).length > 0;
-
 /** The data of `holdfast up`, `serve` and `run` on this machine. */
 export class LocalDataFolderLocation implements ProjectDataLocation {
   readonly kind = 'up';
@@ -53,6 +59,9 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
   readonly project: string | null;
   readonly services: string[];
   readonly elsewhere: readonly string[];
+  readonly places: Record<string, RecordedPlace>;
+  /** The recorded databases of the config's services. */
+  readonly #recorded = new Map<string, RecordedPlace>();
   readonly #folder: string;
   readonly #configFolder: string;
   readonly #dataDir: string | undefined;
@@ -69,13 +78,22 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
     const text = existsSync(manifest) ? new TextDecoder().decode(readFileSync(manifest)) : '{}';
     this.project = JSON.parse(text).name ?? null;
 
-    const namesOf = (specs: readonly ProcessSpec[]): string[] => [
-      ...new Set(specs.map(({ service }) => service)),
-    ];
-    this.services = namesOf(topology.processes.filter(({ role }) => role === 'service'));
-    this.elsewhere = namesOf(
-      processesThatMayUseDatabase(topology).filter((spec) => this.#isElsewhere(spec, environment)),
-    );
+    const services = topology.processes.filter(({ role }) => role === 'service');
+    this.services = [...new Set(services.map(({ service }) => service))];
+    this.places = listRecordedPlaces({ dataFolder });
+
+    const owners = databaseOwnersOf(topology);
+    const homes = [dataHomeAt(dataFolder, this.#dataDir), { dataFolder }];
+    for (const name of owners.keys()) {
+      const place = homes.map((home) => readRecordedPlace(home, name)).find(Boolean);
+      if (place !== undefined) this.#recorded.set(name, place);
+    }
+    this.elsewhere = [...owners].flatMap(([name, spec]) => {
+      const place =
+        this.#recorded.size > 0 ? this.#recorded.get(name) : this.#configuredPlaceOf(spec, environment);
+      const isLeftOut = place !== undefined && ('database' in place || !this.contains(place.file));
+      return isLeftOut ? `${name} (${'file' in place ? place.file : 'PostgreSQL'})` : [];
+    });
 
     const roots = new Set(this.#stores.filter(hasData).map(({ root }) => root));
     this.name = [...roots].join(' and ') || (this.#dataDir ?? dataFolder);
@@ -87,12 +105,20 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
 
   async planBackup(): Promise<BackupPlan> {
     const client = await this.#claim('backup');
-    const stores = this.#stores.filter(hasData);
-    if (stores.length === 0) {
-      const names = this.elsewhere.join(', ');
-      const why = names && ` The databases of ${names} are kept elsewhere. ${postgresBackupAdvice}`;
-      throw commandError(`There is no data in ${this.name} to back up.${why}`);
+    for (const [service, place] of this.#recorded) {
+      const isGone = 'file' in place && !place.isAccepted && isSqliteFileGone(place.file);
+      if (isGone) throw goneFileError(service, place.file);
     }
+    if (!this.#stores.some(hasData))
+      throw commandError(`There is no data in ${this.name} to back up.${leftOutText(this.elsewhere)}`);
+
+    // The identity in `data` is also that of the engines.
+    const filled = this.#stores.filter(hasData).map(({ name }) => name);
+    const stores = this.#stores.filter(
+      ({ name }) => filled.includes(name) || (name === 'data' && filled.includes('engines')),
+    );
+    for (const { name, folder } of stores)
+      ensureDataIdentity({ dataFolder: this.#folder, dataDir: name === dataDirStore ? folder : undefined });
 
     return {
       stores: stores.map(({ name }) => name),
@@ -101,15 +127,15 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
     };
   }
 
-  recordBackup(): void {
+  recordBackup(time: string): void {
     try {
-      writeFileSync(join(this.#folder, lastBackupFileName), `${new Date().toISOString()}\n`);
+      writeFileSync(join(this.#folder, lastBackupFileName), `${time}\n`);
     } catch {
       // The backup of a read-only or full disk is still a backup.
     }
   }
 
-  async planRestore({ stores: archived }: VerifiedBackupManifest): Promise<RestorePlan> {
+  async planRestore({ stores: archived, places = {} }: VerifiedBackupManifest): Promise<RestorePlan> {
     if ((await this.#claim('restore')) !== undefined) {
       throw commandError('holdfast up is running. Stop it with: npx holdfast down');
     }
@@ -133,23 +159,25 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
     return {
       hasData: stores.some(hasData),
       replace: async (read) => {
-        await replaceLocalStores(stores, read);
+        await replaceLocalStores(stores, read, () =>
+          replaceRecordedPlaces({ dataFolder: this.#folder }, places),
+        );
         return hasDataDir ? 'Start it with the same DATA_DIR.' : `${caveat}${start}`;
       },
     };
   }
 
-  /** This command may lack the settings that the service runs with, so its record counts too. */
-  #isElsewhere({ env, service }: ProcessSpec, environment: NodeJS.ProcessEnv): boolean {
+  /** Without any record, only the variables tell where a service has its database, if it has one. */
+  #configuredPlaceOf(
+    { env, service }: ProcessSpec,
+    environment: NodeJS.ProcessEnv,
+  ): RecordedPlace | undefined {
     const hasEngines = existsSync(join(this.#folder, 'engines', 'postgres-1'));
     const postgres = hasEngines ? '{postgres}' : environment.HOLDFAST_POSTGRES;
     const own = fillVariables(env, { postgres, data: join(this.#folder, 'data', service) });
     const { DATABASE_URL: url, DATABASE_FILE: file } = { ...environment, ...own };
-    if (url) return !url.includes('{postgres}');
-    if (file) return !this.contains(resolve(this.#configFolder, file));
-
-    const recorded = readRecordedPlace(this.#folder, service);
-    return recorded !== undefined && ('database' in recorded || !this.contains(recorded.file));
+    if (url) return url.includes('{postgres}') ? undefined : { database: '' };
+    return file ? { file: resolve(this.#configFolder, file) } : undefined;
   }
 
   /** `up` may run replicas and PostgreSQL, whose files are never still, so its writers are stopped. */

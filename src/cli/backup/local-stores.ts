@@ -1,6 +1,14 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
-import { claimsFolderName, realPathOf, restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
+import {
+  claimsFolderName,
+  dataFolderEntries,
+  identityFileName,
+  placesFolderName,
+  realPathOf,
+  restoreIdFileName,
+  restoreMarkerPathOf,
+} from '../../storage/data-folder/index.ts';
 import type { LoadedProject } from '../project.ts';
 
 /** A folder on this machine that is one store of a backup. */
@@ -19,21 +27,11 @@ export const dataDirStore = 'data-dir';
 /** A restore unpacks each store into this subfolder of its destination, which may be on a disk of its own. */
 export const stagingFolderName = '.restored';
 
-/** The file in the data folder that has the time of the last backup, for services and monitoring. */
-export const lastBackupFileName = 'last-backup';
+/** The entries that describe a store's data, and are copied with it. */
+const recordEntries: readonly string[] = [identityFileName, restoreIdFileName, placesFolderName];
 
-/** What the commands keep in the data folder. */
-const dataFolderEntries = [
-  'data',
-  'engines',
-  'experiment.open',
-  'logs',
-  'places',
-  'reset',
-  'cluster.key',
-  'up.json',
-  lastBackupFileName,
-];
+export const hasData = (store: LocalStore): boolean =>
+  entryNamesOf(store).some((name) => !recordEntries.includes(name));
 
 /**
  * Returns the entry of a folder that leads to a path, or '' for the folder itself. Either may be named
@@ -76,6 +74,7 @@ export function localStoresOf(project: LoadedProject, dataDir: string | undefine
  * DATA_DIR may name a folder that also has the project or its data folder, and those must not be replaced.
  */
 function isDataIn(dataDir: string, entry: string, { configFile, dataFolder }: LoadedProject): boolean {
+  if (recordEntries.includes(entry)) return true;
   if (isWithin(dataDir, dirname(configFile))) return /\.sqlite(-wal|-shm)?$/.test(entry);
   if (realPathOf(dataDir) === realPathOf(dataFolder)) return !dataFolderEntries.includes(entry);
   return !isWithin(join(dataDir, entry), dataFolder);

@@ -5,10 +5,11 @@ import type { ArchiveEntry } from './entries.ts';
 import type { BackupPauseCommands } from './pause.ts';
 
 /** Where a project's data is: a data folder on this machine, or the volumes of a Compose stack. */
-export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'project' | 'services'> {
+export interface ProjectDataLocation
+  extends Pick<BackupManifest, 'kind' | 'project' | 'services' | 'places'> {
   /** The name of this location in messages. */
   readonly name: string;
-  /** The services whose database is known to be outside this location. */
+  /** The databases that are known to be outside this location, each as `service (where)`. */
   readonly elsewhere: readonly string[];
   /** Whether a path is part of the data, so that an archive must not be kept there. */
   contains?(path: string): boolean;
@@ -17,8 +18,8 @@ export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'proj
    * up now.
    */
   planBackup(): Promise<BackupPlan>;
-  /** Notes that a backup has been written and verified just now. */
-  recordBackup?(): void;
+  /** Notes the time of the last backup of this data. */
+  recordBackup?(time: string): void;
   /**
    * Plans a restore without deleting any data. Throws a `HoldfastError` if the backup's contents cannot be
    * restored here now.
@@ -57,5 +58,28 @@ export function processesThatMayUseDatabase({ processes, gateway }: Topology): P
   return processes.filter(({ role }) => role === 'service' || (role === 'gateway' && coordinates));
 }
 
-/** Follows a sentence about databases that are kept elsewhere. */
-export const postgresBackupAdvice = 'Back up a PostgreSQL database with pg_dump.';
+/** Returns those processes by the names under which their databases are recorded. */
+export function databaseOwnersOf(topology: Topology): Map<string, ProcessSpec> {
+  return new Map(
+    processesThatMayUseDatabase(topology).map((spec) => [
+      spec.role === 'gateway' ? 'gateway-coordinator' : spec.service,
+      spec,
+    ]),
+  );
+}
+
+/** Returns the sentences about the databases that a backup leaves out, with a space before them. */
+export function leftOutText(elsewhere: readonly string[]): string {
+  if (elsewhere.length === 0) return '';
+  const advice = elsewhere.some((each) => each.includes('PostgreSQL'))
+    ? ' Back up PostgreSQL with pg_dump.'
+    : '';
+  return ` It lacks the databases of ${elsewhere.join(', ')}.${advice}`;
+}
+
+export const goneFileError = (service: string, file: string): HoldfastError =>
+  new HoldfastError(
+    'failed_precondition',
+    `The database of ${service}, ${file}, is gone. Restore a backup. ` +
+      `To go on without that data: npx holdfast db accept ${service}`,
+  );

@@ -75,7 +75,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
   {
     name: 'db',
     args: '<what> [service...]',
-    summary: 'show, migrate or reset the databases, or write table types',
+    summary: 'show, migrate, reset or change databases; write table types',
     group: looking,
     yieldsToSystem: true,
     options: [
@@ -88,6 +88,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast db migrate authen', 'apply its migrations now, instead of at its next start'],
       ['npx holdfast db types', 'write the table types beside each service, from its migrations'],
       ['npx holdfast db reset orders', 'move its local SQLite file aside, so that it starts empty'],
+      ['npx holdfast db accept orders', 'let it use another database, even an empty one'],
     ],
     load: async () => (await import('../commands/db.ts')).runDbCommand,
   },

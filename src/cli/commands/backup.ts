@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
@@ -7,7 +7,8 @@ import { verifyBackupArchive, writeBackupArchive } from '../backup/archive.ts';
 import { syncFolder } from '../backup/files.ts';
 import { openProjectDataLocation } from '../backup/open-site.ts';
 import { runWithServicesStopped } from '../backup/pause.ts';
-import { type ProjectDataLocation, postgresBackupAdvice } from '../backup/site.ts';
+import { checkSameData, readReplacedArchive } from '../backup/same-data.ts';
+import { leftOutText, type ProjectDataLocation } from '../backup/site.ts';
 import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 
 /** The command `holdfast backup <file>`, which writes the project's data to an archive. */
@@ -23,14 +24,12 @@ export const runBackupCommand: CliCommandHandler = async (invocation) => {
       throw commandError(`${file} is inside the data that it would hold: choose another folder.`);
 
     const problem = await backUp(site, file);
-    site.recordBackup?.();
+    site.recordBackup?.(new Date().toISOString());
     const kib = Math.ceil(statSync(file).size / 1024);
     const size = kib < 1024 ? `${kib} KiB` : `${(kib / 1024).toFixed(1)} MiB`;
-    out.line(`Wrote and verified ${name} (${size}), a backup of ${site.name}.`);
-    if (site.elsewhere.length > 0) {
-      err.line(`It lacks the databases of ${site.elsewhere.join(', ')}, which are kept elsewhere.`);
-      err.line(postgresBackupAdvice);
-    }
+    out.line(
+      `Wrote and verified ${name} (${size}), a backup of ${site.name}.${leftOutText(site.elsewhere)}`,
+    );
     if (problem === undefined) return exitCodes.fine;
     err.line(`Not everything that was stopped for it is ready again: ${problem}`);
   } catch (error) {
@@ -52,18 +51,21 @@ function checkDestination(file: string, { options }: CommandInvocation): void {
 
 /** Resolves to what went wrong when the services were started again, if anything. */
 async function backUp(site: ProjectDataLocation, file: string): Promise<string | undefined> {
-  const { kind, project, services } = site;
+  const { kind, project, services, places } = site;
   const { stores, pause, copy } = await site.planBackup();
+  const replaced = existsSync(file) ? await readReplacedArchive(file) : undefined;
+
   const draft = `${file}.${randomUUID().slice(0, 8)}.partial`;
   const scratch = `${draft}.files`;
   const drafts = [draft, scratch];
   const handle = await open(draft, 'wx+', 0o600);
   try {
     const problem = await runWithServicesStopped({ ...pause, drafts }, () => {
-      const manifest = { kind, project, services, createdAt: new Date().toISOString(), stores };
+      const manifest = { kind, project, services, createdAt: new Date().toISOString(), stores, places };
       return copy((entriesOf) => writeBackupArchive(handle, manifest, entriesOf), scratch);
     });
-    await verifyBackupArchive(handle, 'The archive');
+    const written = await verifyBackupArchive(handle, 'The archive');
+    if (replaced !== undefined) checkSameData(file, replaced, written);
     await rename(draft, file);
     await syncFolder(dirname(file));
     return problem;

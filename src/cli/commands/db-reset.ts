@@ -3,11 +3,12 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { claimData, dataDirOf, isSqliteFileInUse } from '../../storage/data-folder/index.ts';
 import { databasePlace } from '../../storage/database/index.ts';
+import { ServicePlaceRecord } from '../../storage/database/place-record/index.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 import type { LoadedProject } from '../project.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { displayPath } from '../workspace.ts';
-import { databaseVariablesOf } from './db-settings.ts';
+import { databaseVariablesOf, placeVariablesOf } from './db-settings.ts';
 
 /**
  * `holdfast db reset`: moves the services' SQLite files aside, so that their migrations run again. Under a
@@ -44,6 +45,13 @@ export async function resetDatabases(
   const problems = await act('stop');
   try {
     moveAside(files, aside);
+    for (const spec of chosen.filter(({ service }) => files.has(service))) {
+      const variables = placeVariablesOf(spec, project, environment);
+      ServicePlaceRecord.read(spec.service, {
+        ...variables,
+        DATABASE_FILE: files.get(spec.service),
+      })?.accept();
+    }
     out.line(`Reset ${[...files.keys()].join(', ')}. The old files are in ${displayPath(aside, folder)}.`);
   } finally {
     problems.push(...(await act('start')));

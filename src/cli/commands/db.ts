@@ -19,15 +19,15 @@ import { checkServiceNames } from './services.ts';
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
 /**
- * `holdfast db status|migrate|types|reset [service...]`, which works whether or not the topology is running.
+ * `holdfast db <what> [service...]`, which works whether or not the topology is running.
  */
 export const runDbCommand: CliCommandHandler = async (invocation) => {
   const { args, options, environment } = invocation;
-  const [command, ...names] = args;
+  const [command = '', ...names] = args;
   const help = 'See: npx holdfast db --help';
-  if (command !== 'status' && command !== 'migrate' && command !== 'types' && command !== 'reset')
+  if (!['status', 'migrate', 'types', 'reset', 'accept'].includes(command))
     throw new UsageError(
-      `"${command}" is not a database command: use status, migrate, types or reset. ${help}`,
+      `"${command}" is not a database command: use status, migrate, types, reset or accept. ${help}`,
     );
   const misplaced =
     command === 'types'
@@ -41,6 +41,11 @@ export const runDbCommand: CliCommandHandler = async (invocation) => {
     withPlaceholderPorts(project.topology.processes),
     project.dataFolder,
   );
+  if (command === 'accept') {
+    const { acceptDatabases } = await import('./db-accept.ts');
+    return acceptDatabases(services, project, invocation);
+  }
+
   checkServiceNames(names, [...services.keys()]);
   const chosen = [...services.values()].filter(
     ({ service }) => names.length === 0 || names.includes(service),

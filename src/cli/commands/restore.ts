@@ -44,6 +44,7 @@ export const runRestoreCommand: CliCommandHandler = async (invocation) => {
     isReplacing = true;
     const next = await plan.replace((reader) => readBackupArchive(archive, reader));
     await archive.close();
+    site.recordBackup?.(manifest.createdAt);
     out.line(`Restored ${backup}. ${next}`);
     if (site.elsewhere.length > 0) {
       err.line(`The databases of ${site.elsewhere.join(', ')} are kept elsewhere, and were not restored.`);

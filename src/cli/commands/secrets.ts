@@ -4,7 +4,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { clusterKeyReloadIntervalMs, readClusterKeyFile } from '../../foundation/cluster-key/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
+import {
+  ensureDataIdentity,
+  restoreIdFileName,
+  restoreMarkerPathOf,
+} from '../../storage/data-folder/index.ts';
 import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
 import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
@@ -27,6 +31,10 @@ export const runSecretsCommand: CliCommandHandler = async ({ args: [action], env
   }
   if (existsSync(restoreMarkerPathOf(home)))
     throw commandError('A restore was interrupted: run holdfast restore again.');
+  ensureDataIdentity({ dataFolder: home, dataDir: home });
+
+  // The services learn of a restore from this file, whichever volume or database has their data.
+  const ofRestore = existsSync(join(home, restoreIdFileName)) ? [restoreIdFileName] : [];
   const lines = shares
     .trim()
     .split('\n')
@@ -34,7 +42,7 @@ export const runSecretsCommand: CliCommandHandler = async ({ args: [action], env
   const distribute = (): void => {
     for (const [folder = '', own] of Map.groupBy(lines, ([each]) => each)) {
       const names = own.flatMap((line) => line.slice(1));
-      share(home, folder, names);
+      share(home, folder, [...names, ...ofRestore]);
     }
   };
   const publish = (keys: readonly string[]): void => {

@@ -12,7 +12,7 @@ const refuses = (pattern) => ({ code: 1, text: expect.stringMatching(pattern) })
 function expectations(way, database) {
   const attaches = (pattern) =>
     way === 'run' ? refuses(/holdfast run .* runs here.*HOLDFAST_REGISTRY/) : works(pattern);
-  const lacks = database === 'SQLite' ? '$' : 'It lacks the databases of staff, forum';
+  const lacks = database === 'SQLite' ? '\n$' : ' It lacks the databases of staff .PostgreSQL., forum';
   return {
     ps: attaches(/forum.*ready/),
     'jobs ls': attaches(/No service has jobs/),
@@ -21,7 +21,7 @@ function expectations(way, database) {
     console: way === 'up' ? refuses(/has no console/) : attaches(/^http:..localhost:\d+.\?token=/),
     'db status forum': works(/1 \(up to date\)/),
     'db migrate forum': works(/forum is up to date/),
-    'backup a.tgz': works(new RegExp(`^Wrote and verified.*\\n${lacks}`)),
+    'backup a.tgz': works(new RegExp(`^Wrote and verified.*a backup of \\S+${lacks}`)),
     'restore a.tgz --yes': refuses(/holdfast (up|serve|run) .* is using .*\nNothing was changed/),
   };
 }
@@ -93,7 +93,6 @@ it('backs up one moment of a busy serve in its DATA_DIR', async () => {
   const forum = await restored.list('forum');
   expect(forum.length).toBeGreaterThan(0);
   expect([0, 1]).toContain(staff.length - forum.length);
-  expect(restored.output()).toMatch(/staff uses .*other.* and so not its data in .*volume/);
 });
 
 it('starts nothing on half-restored data, and serves PostgreSQL without a data folder', async () => {

@@ -106,18 +106,23 @@ it.runIf(fs.existsSync('/dev/shm'))(
     await folder.run('backup', 'a.tgz');
     fs.writeFileSync(note, 'new');
     expect(await folder.run('restore', 'a.tgz', '--yes')).toMatchObject({ code: 0, err: '' });
-    expect([fs.readFileSync(note, 'utf8'), fs.readdirSync(disk)]).toEqual(['old', ['source']]);
+    expect([fs.readFileSync(note, 'utf8'), fs.readdirSync(disk)]).toEqual([
+      'old',
+      ['.identity', '.restore-id', 'source'],
+    ]);
   },
 );
 
 it('names the services whose DATABASE_FILE in .env is outside the backup', async () => {
   const folder = project();
   folder.write('.env', 'DATABASE_FILE=app.sqlite');
-  expect((await folder.run('backup', 'a.tgz')).err).toMatch(/no data .* databases of source, copy/);
+  expect((await folder.run('backup', 'a.tgz')).err).toMatch(/no data .* databases of source .*, copy/);
   store(folder, 'data/source/note', 'old');
-  expect((await folder.run('backup', 'a.tgz')).err).toContain('It lacks the databases of source, copy,');
+  expect((await folder.run('backup', 'a.tgz')).out).toMatch(
+    /lacks the databases of source .*app.sqlite.*, copy/,
+  );
   folder.write('.env', 'DATABASE_FILE=.holdfast/data/app.sqlite');
-  expect((await folder.run('backup', 'b.tgz')).err).toBe('');
+  expect((await folder.run('backup', 'b.tgz')).out).toMatch(/a backup of \S+\n$/);
 });
 
 it('changes nothing unless the archive is intact, fits the project and is confirmed', async () => {

@@ -83,7 +83,8 @@ export interface DiskFailure {
   /**
    * `exists`: the name is taken; `not-a-directory`: a file is in the path; `full`: no space; `denied`: no
    * permission, or a folder where a file should be; `closed`: the file is closed; `in-use`: the lock is held;
-   * `too-many-open`: no descriptor, and nothing was begun; `io`: any other error.
+   * `too-many-open`: no descriptor, and nothing was begun; `deleted`: a write-through file has no name left,
+   * so the write will not be found again; `io`: any other error.
    */
   readonly kind:
     | 'not-found'
@@ -94,6 +95,7 @@ export interface DiskFailure {
     | 'closed'
     | 'in-use'
     | 'too-many-open'
+    | 'deleted'
     | 'io';
   readonly message: string;
 }

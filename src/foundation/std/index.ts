@@ -44,4 +44,5 @@ export {
 export { Prng } from './prng.ts';
 export { type DetailsLog, sendableDetailsOf } from './public-details.ts';
 export { markAsFailure, throwIfFailure } from './returned-failure.ts';
+export { shellQuote } from './shell.ts';
 export { type DecodedText, decodeTextFile } from './text.ts';

@@ -11,6 +11,7 @@ type Queries = Kysely<any>;
 /** The part of a service's database that keys need. */
 export type SigningKeyDatabase = Pick<Queries, 'selectFrom'> & {
   exclusively<T>(work: (tx: Queries) => Promise<T>): Promise<T>;
+  migrate(owner: string, migrations: readonly string[]): Promise<void>;
 };
 
 export interface SigningKeysOptions {
@@ -19,6 +20,8 @@ export interface SigningKeysOptions {
   readonly table: string;
   /** The longest lifetime of a token. A key is published until its tokens have expired. */
   readonly lifetimeMs: number;
+  /** The context's `restoreId`. The keys are replaced once for each value. */
+  readonly restoreId?: string | undefined;
 }
 
 interface StoredKey {
@@ -39,6 +42,11 @@ export class SigningKeys {
     clock: Clock,
     options: SigningKeysOptions,
   ): Promise<SigningKeys> {
+    // Restored data assigns its users' ids again, so an earlier token could open another user's account.
+    const { issuer, table, restoreId } = options;
+    if (restoreId)
+      await database.migrate(`holdfast/identity/${issuer}/${restoreId}`, [`DELETE FROM ${table}`]);
+
     const keys = new SigningKeys(database, clock, options);
     await keys.refresh();
     return keys;

@@ -11,9 +11,8 @@ export interface TokenIssuerContext {
   readonly name: string;
   readonly host: { readonly clock: Clock };
   readonly log: { warn(fields: Readonly<Record<string, unknown>>): void };
-  readonly database: SigningKeyDatabase & {
-    migrate(owner: string, migrations: readonly string[]): Promise<void>;
-  };
+  readonly database: SigningKeyDatabase;
+  readonly restoreId?: string | undefined;
 }
 
 export interface TokensOptions {
@@ -37,7 +36,7 @@ export class Tokens {
   #timer: Timer | undefined;
 
   static async open(context: TokenIssuerContext, options: TokensOptions = {}): Promise<Tokens> {
-    const { name: issuer, database, host } = context;
+    const { name: issuer, database, host, restoreId } = context;
     const { lifetimeMs = limits.tokenLifetimeMs, audience = 'gateway' } = options;
     if (!(lifetimeMs > 0 && Number.isFinite(lifetimeMs))) {
       throw new HoldfastError(
@@ -50,7 +49,7 @@ export class Tokens {
     await database.migrate(`holdfast/identity/${issuer}`, [
       `CREATE TABLE ${table} (id TEXT PRIMARY KEY, secret TEXT NOT NULL, created_at_ms BIGINT NOT NULL)`,
     ]);
-    const keys = await SigningKeys.open(database, host.clock, { issuer, table, lifetimeMs });
+    const keys = await SigningKeys.open(database, host.clock, { issuer, table, lifetimeMs, restoreId });
     return new Tokens(context, keys, { audience, lifetimeMs });
   }
 

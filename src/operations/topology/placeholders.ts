@@ -40,7 +40,12 @@ export function fillPlaceholders(
       gateway: gateway === undefined ? '' : addressOf(gateway),
       data: join(place.dataFolder, 'data', spec.service),
     };
-    return { ...spec, env: fillVariables(spec.env, known) };
+    // A service may change between such a database and its own, so `places` leaves the former out.
+    const usesEngine = engineUrl !== undefined && spec.env.DATABASE_URL?.includes('{postgres}');
+    return {
+      ...spec,
+      env: { ...fillVariables(spec.env, known), ...(usesEngine && { HOLDFAST_PLACES: 'off' }) },
+    };
   });
 }
 

@@ -6,8 +6,10 @@
 
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { dataHomeAt } from './home.ts';
+import { ensureDataIdentity } from './identity.ts';
 import { makeFolder } from './make-folder.ts';
 import { realPathOf } from './real-path.ts';
 import { isFileLocked, lockFile } from './sqlite-locks.ts';
@@ -31,15 +33,6 @@ export const claimsFolderName = '.claims';
 
 /** This file exists while `holdfast restore` replaces the data. */
 export const restoreMarkerPathOf = (folder: string): string => join(folder, 'restoring');
-
-/** Returns the folder in which the environment tells `serve` and `run` to keep their data, if any. */
-export function dataDirOf(
-  variables: Readonly<Record<string, string | undefined>>,
-  from: string,
-): string | undefined {
-  const given = variables.HOLDFAST_DATA?.trim() || variables.DATA_DIR?.trim();
-  return given && given !== ':memory:' ? resolve(from, given) : undefined;
-}
 
 export const describeClaim = ({ command, pid }: DataClaim): string =>
   command === undefined ? 'A holdfast command of another user' : `holdfast ${command} (pid ${pid})`;
@@ -67,6 +60,8 @@ export function claimData(dataFolder: string, claimant: Claimant): () => void {
     release();
     throw error;
   }
+
+  if (storesData(claim)) ensureDataIdentity(dataHomeAt(dataFolder, claimant.dataDir));
   return release;
 }
 
@@ -128,6 +123,8 @@ function removeFiles(stem: string): void {
     // The files do no harm without their lock.
   }
 }
+
+const storesData = ({ command }: DataClaim): boolean => command !== 'backup' && command !== 'restore';
 
 const replacesData = ({ command }: DataClaim): boolean => command === 'restore' || command === 'db reset';
 

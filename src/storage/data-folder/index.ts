@@ -2,12 +2,36 @@ export {
   claimData,
   claimsFolderName,
   type DataClaim,
-  dataDirOf,
   describeClaim,
   listDataClaims,
   restoreMarkerPathOf,
 } from './claims.ts';
+export {
+  type DataHome,
+  dataDirOf,
+  dataFolderEntries,
+  dataHomeAt,
+  dataHomeOf,
+  lastBackupFileName,
+} from './home.ts';
+export {
+  type DataIdentity,
+  ensureDataIdentity,
+  identityFileName,
+  readRestoreId,
+  renewDataIdentity,
+  restoreIdFileName,
+} from './identity.ts';
 export { makeFolder } from './make-folder.ts';
-export { type RecordedPlace, readRecordedPlace, recordPlace } from './places.ts';
+export {
+  describePlace,
+  isSqliteFileGone,
+  listRecordedPlaces,
+  placesFolderName,
+  type RecordedPlace,
+  readRecordedPlace,
+  recordPlace,
+  replaceRecordedPlaces,
+} from './places.ts';
 export { realPathOf } from './real-path.ts';
 export { isSqliteFileInUse } from './sqlite-locks.ts';

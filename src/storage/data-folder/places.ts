@@ -1,86 +1,114 @@
 /**
- * The data folder records which database each service last used. So a command that lacks the service's
- * settings still knows where its data is, and a change of those settings is noticed.
+ * Each service has a record of the database that it last used. So a command that lacks the service's settings
+ * still knows where its data is, and the service does not leave that data unnoticed.
  */
 
-import { existsSync, readdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
+import { type DataHome, isInDataFolder } from './home.ts';
 import { makeFolder } from './make-folder.ts';
 
-/** A PostgreSQL database is known by its name alone, because poolers and failovers change its address. */
-export type RecordedPlace = { readonly file: string } | { readonly database: string };
+/** The name of the records' folder in a `DATA_DIR`, where the other names belong to the services. */
+export const placesFolderName = '.places';
 
-const remedy = 'If that is a mistake, check DATABASE_URL, DATABASE_FILE and DATA_DIR.';
+interface RecordedFile {
+  readonly file: string;
+}
 
-const recordOf = (dataFolder: string, service: string): string => join(dataFolder, 'places', service);
+/** Poolers and failovers change a server's address, so `server` only serves messages. */
+interface RecordedDatabase {
+  readonly database: string;
+  readonly server?: string | undefined;
+  /** The URL's `schema`, or '' for none. It is missing where that was not recorded. */
+  readonly schema?: string | undefined;
+}
 
-export function readRecordedPlace(dataFolder: string, service: string): RecordedPlace | undefined {
+export type RecordedPlace = (RecordedFile | RecordedDatabase) & {
+  /** The operator has chosen this database, and the service has not opened it yet. So it may be empty. */
+  readonly isAccepted?: boolean | undefined;
+};
+
+const rootOf = ({ dataFolder, dataDir }: DataHome): string => dataDir ?? dataFolder;
+
+const folderOf = (home: DataHome): string =>
+  join(rootOf(home), isInDataFolder(home) ? 'places' : placesFolderName);
+
+const isInside = (folder: string, file: string): boolean => file.startsWith(join(folder, sep));
+
+export function describePlace(place: RecordedPlace): string {
+  if ('file' in place) return place.file;
+  return `the PostgreSQL database "${place.database}"${place.server ? ` at ${place.server}` : ''}`;
+}
+
+/** A SQLite database always has a header, so an empty file is not the one that was recorded. */
+export const isSqliteFileGone = (file: string): boolean => !statSync(file, { throwIfNoEntry: false })?.size;
+
+export function readRecordedPlace(home: DataHome, service: string): RecordedPlace | undefined {
+  const own = readRecord(home, service);
+  if (own !== undefined || home.dataDir === undefined) return own;
+
+  // In the first format, which has no `server`, the data folder also has the records of a DATA_DIR.
+  const other = readRecord({ dataFolder: home.dataFolder }, service);
+  if (other === undefined) return undefined;
+  const mayBeOfDataDir = 'file' in other ? isInside(home.dataDir, other.file) : other.server === undefined;
+  return mayBeOfDataDir ? other : undefined;
+}
+
+function readRecord(home: DataHome, service: string): RecordedPlace | undefined {
   try {
-    const place = JSON.parse(readFileSync(recordOf(dataFolder, service), 'utf8')) as RecordedPlace;
-    return 'file' in place ? { file: resolve(dataFolder, place.file) } : place;
+    const place = JSON.parse(readFileSync(join(folderOf(home), service), 'utf8')) as RecordedPlace;
+    return 'file' in place ? { ...place, file: resolve(rootOf(home), place.file) } : place;
   } catch {
     return undefined;
   }
 }
 
-/**
- * Records the database that a service has opened. Returns a warning for each other database that it has left
- * behind: the one of the previous record, and any of `otherFiles` that exists. It also warns of a
- * SQLite file that another service uses.
- */
-export function recordPlace(
-  dataFolder: string,
-  service: string,
-  place: RecordedPlace,
-  otherFiles: readonly string[],
-): string[] {
-  const previous = readRecordedPlace(dataFolder, service);
-  const name = nameOf(place);
-  if (previous === undefined || nameOf(previous) !== name) write(dataFolder, service, place);
-
-  const others = [previous ?? place, ...otherFiles.map((file) => ({ file }))];
-  const leftBehind = new Set(others.flatMap((other) => nameOf(other) ?? []));
-  const warnings = [...leftBehind]
-    .filter((other) => other !== name)
-    .map((other) => `${service} uses ${name}, and so not its data in ${other}. ${remedy}`);
-
-  const neighbours =
-    'file' in place ? servicesAt(dataFolder, name).filter((other) => other !== service) : [];
-  if (neighbours.length > 0) {
-    warnings.push(
-      `${service} shares ${name} with ${neighbours.join(', ')}, and so every table of the same name.`,
-    );
-  }
-  return warnings;
-}
-
-function servicesAt(dataFolder: string, name: string | undefined): string[] {
-  const folder = join(dataFolder, 'places');
-  const services = existsSync(folder) ? readdirSync(folder).filter((entry) => !entry.includes('.')) : [];
-  return services.filter((service) => {
-    const place = readRecordedPlace(dataFolder, service);
-    return place !== undefined && nameOf(place) === name;
+/** Returns the records as they are stored, by service. */
+export function listRecordedPlaces(home: DataHome): Record<string, RecordedPlace> {
+  const names = existsSync(folderOf(home)) ? readdirSync(folderOf(home)) : [];
+  const entries = names.flatMap((service) => {
+    const place = service.includes('.') ? undefined : readRecord(home, service);
+    return place === undefined ? [] : [[service, storedFormOf(home, place)] as const];
   });
+  return Object.fromEntries(entries);
 }
 
-/** Returns undefined for a file that does not exist. */
-function nameOf(place: RecordedPlace): string | undefined {
-  if ('database' in place) return `the PostgreSQL database "${place.database}"`;
-  return existsSync(place.file) ? realpathSync(place.file) : undefined;
+export function replaceRecordedPlaces(
+  home: DataHome,
+  places: Readonly<Record<string, RecordedPlace>>,
+): void {
+  for (const service of Object.keys(listRecordedPlaces(home))) forgetPlace(home, service);
+  for (const [service, place] of Object.entries(places)) recordPlace(home, service, place);
 }
 
-function write(dataFolder: string, service: string, place: RecordedPlace): void {
-  // A path inside the data folder is relative, so that the folder can be moved or copied.
-  const isInside = 'file' in place && place.file.startsWith(join(dataFolder, sep));
-  const stored = isInside ? { file: relative(dataFolder, place.file) } : place;
+function forgetPlace(home: DataHome, service: string): void {
+  rmSync(join(folderOf(home), service), { force: true });
+}
 
-  const record = recordOf(dataFolder, service);
+/** Throws if the folder cannot be written. */
+export function recordPlace(home: DataHome, service: string, place: RecordedPlace): void {
+  const record = join(folderOf(home), service);
+  const text = JSON.stringify(storedFormOf(home, place));
+  if (existsSync(record) && readFileSync(record, 'utf8') === text) return;
+
   const draft = `${record}.${process.pid}`;
-  try {
-    makeFolder(dirname(record));
-    writeFileSync(draft, JSON.stringify(stored));
-    renameSync(draft, record);
-  } catch {
-    // A service on PostgreSQL must start on a read-only file system.
-  }
+  makeFolder(dirname(record));
+  writeFileSync(draft, text, { flush: true });
+  renameSync(draft, record);
+}
+
+/** A path inside the home is relative, so that the folder can be moved or copied. */
+function storedFormOf(home: DataHome, place: RecordedPlace): RecordedPlace {
+  const root = rootOf(home);
+  return 'file' in place && isInside(root, place.file)
+    ? { ...place, file: relative(root, place.file) }
+    : place;
 }

@@ -99,6 +99,8 @@ export interface DatabaseServerState {
   /** For a replica, the age of the oldest observed WAL position that it has not replayed. */
   readonly lagMs?: number | undefined;
   readonly lagBytes?: number | undefined;
+  /** Set if the SQLite file was deleted, moved or replaced while it was open. */
+  readonly isGone?: boolean | undefined;
   /** Why the server is down. */
   readonly error?: string | undefined;
 }

@@ -38,6 +38,8 @@ export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migration
   readonly connections?: ProcessConnections | undefined;
   /** @internal Set by a service, and by `holdfast db migrate`: these decide where its tables are placed. */
   readonly serviceMigrations?: Migrations | undefined;
+  /** @internal Thrown, before anything is written, if a PostgreSQL database has nothing of the service. */
+  readonly refusalIfNew?: HoldfastError | undefined;
   /** The migrations to apply, and the name under which their version is recorded. */
   readonly schema?: { readonly owner: string; readonly migrations: Migrations<Tables> } | undefined;
 }
@@ -107,11 +109,12 @@ export async function openDatabaseEngine(
     throw new HoldfastError('invalid_argument', text);
   }
   const warn = createWarnOnce(log);
-  if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock, warn);
+  if ('file' in place)
+    return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock, warn, log);
   const { openPostgres } = await import('./postgres/open.ts');
-  const { schema, service = schema?.owner, connections, serviceMigrations } = options;
+  const { schema, service = schema?.owner, connections, serviceMigrations, refusalIfNew } = options;
   const hasNoMigrations = (serviceMigrations ?? schema?.migrations)?.length === 0;
-  const tenant = { service, hasNoMigrations, serviceMigrations };
+  const tenant = { service, hasNoMigrations, serviceMigrations, refusalIfNew };
   const pooling = { statementTimeoutMs, poolSize, connections };
   return openPostgres(place.url, { host, clock: host.clock, log, ...pooling, ...tenant }, warn);
 }

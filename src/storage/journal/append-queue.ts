@@ -47,6 +47,12 @@ export class AppendQueue {
     });
   }
 
+  /** Signals the core at once that the journal accepts nothing more, before it has refused an append. */
+  refuseAll(): void {
+    this.#refusing = 'full';
+    this.#options.clock.setTimer(0, () => this.#options.onRefusing(this.#refusing));
+  }
+
   #retry(): void {
     let given = 0;
     while (given < this.#refused.length && this.#tryAppend(this.#refused[given] as Uint8Array)) given++;

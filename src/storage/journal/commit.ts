@@ -12,6 +12,7 @@ export interface GroupCommitOptions {
   /** Called after each write, before the callbacks of its records. */
   readonly committed: () => void;
   readonly failed: (failure: DiskFailure) => void;
+  readonly isOnlyCopy: (() => boolean) | undefined;
 }
 
 /**
@@ -52,7 +53,7 @@ export class GroupCommit {
 
   /**
    * Whether writes are blocked because a write into preallocated space failed on a full disk, as it can on a
-   * copy-on-write file system.
+   * copy-on-write file system, or because the only copy was deleted.
    */
   get held(): boolean {
     return this.#retry !== undefined;
@@ -154,15 +155,17 @@ export class GroupCommit {
     batch.segment.file.write(batch.offset, batch.bytes, (outcome) => {
       if (this.#stopped) return;
       if (outcome.ok) this.#written(batch);
-      else if (outcome.failure.kind === 'full') this.#hold(batch);
+      else if (outcome.failure.kind === 'full') this.#hold(batch, 'full');
+      else if (outcome.failure.kind === 'deleted' && this.#options.isOnlyCopy?.())
+        this.#hold(batch, 'deleted');
       else this.#options.failed(outcome.failure);
     });
   }
 
-  #hold(batch: WriteBatch): void {
+  #hold(batch: WriteBatch, type: 'full' | 'deleted'): void {
     const wasHeld = this.held;
     this.#retry = this.#options.clock.setTimer(limits.fullRetryMs, () => this.#attempt(batch));
-    if (!wasHeld) this.#options.observe({ type: 'full' });
+    if (!wasHeld) this.#options.observe({ type });
   }
 
   #written(batch: WriteBatch): void {

@@ -29,6 +29,8 @@ export type JournalEvent =
    */
   | { readonly type: 'full' }
   | { readonly type: 'room' }
+  /** The only copy of the journal was deleted. It refuses appends from now on, as on a full disk. */
+  | { readonly type: 'deleted' }
   | { readonly type: 'fatal'; readonly failure: DiskFailure };
 
 /** @internal Whether a refused append may succeed if it is retried after this event. */

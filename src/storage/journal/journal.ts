@@ -79,6 +79,7 @@ export interface JournalResources {
   readonly olderSnapshots: number;
   readonly observe: Observe<JournalEvent>;
   readonly fatal: (failure: DiskFailure) => void;
+  readonly isOnlyCopy?: (() => boolean) | undefined;
   readonly lock: DiskLock;
   readonly past: RecoveredJournalState;
 }
@@ -119,7 +120,13 @@ export class OpenedJournal implements Journal {
       if (this.#refusing !== 'stopped') this.#refusing = undefined;
     };
     const failed = (failure: DiskFailure): void => this.#fail(failure);
-    this.#commit = new GroupCommit({ clock, observe, committed: worthTrying, failed });
+    this.#commit = new GroupCommit({
+      clock,
+      observe,
+      committed: worthTrying,
+      failed,
+      isOnlyCopy: opened.isOnlyCopy,
+    });
     const ready = (): void => {
       worthTrying();
       this.#commit.resume();

@@ -32,6 +32,11 @@ export interface JournalOptions {
    * only recovery can tell which queued records survived.
    */
   readonly fatal: (failure: DiskFailure) => void;
+  /**
+   * Whether no peer has the data. If the journal is deleted, it then refuses appends instead of calling
+   * `fatal`, because the process has the last copy in its memory.
+   */
+  readonly isOnlyCopy?: (() => boolean) | undefined;
   /** 16 MiB by default. */
   readonly segmentBytes?: number | undefined;
   /** The number of older snapshots to keep, with their records, as a fallback for a damaged one. */

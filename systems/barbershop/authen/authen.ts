@@ -41,7 +41,7 @@ export async function createAuthenComponents(
   const { database, guard } = context;
   const nowMs = (): number => Math.floor(clock.wallMs());
   await openShop(database, isServed ? 'managed' : 'open', isLabMode(context.env));
-  const keys = await openSigningKeys(database, clock);
+  const keys = await openSigningKeys(database, clock, context.restoreId);
   const changes = new UserChangeFeed(database, clock);
   const users = new UserRepository(database, changes, guard);
   await users.fillKeys();

@@ -184,7 +184,11 @@ export type Report = z.infer<typeof Report>;
 export const shopOperations = {
   shop: { http: 'GET /shop', output: Shop },
   readiness: { http: 'GET /shop/readiness', auth: 'required', output: Readiness },
-  disk: { http: 'GET /shop/disk', auth: 'required', output: z.object({ is_full: z.boolean() }) },
+  disk: {
+    http: 'GET /shop/disk',
+    auth: 'required',
+    output: z.object({ is_full: z.boolean(), is_data_gone: z.boolean().optional() }),
+  },
   saveSettings: {
     http: 'POST /shop',
     input: Resolution.extend({ ...ShopSettings.shape, time_zone: NewWorkingHoursConfig.shape.time_zone }),

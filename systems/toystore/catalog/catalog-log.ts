@@ -13,6 +13,13 @@ export function logCatalogEvents(log: Logger): (event: JournalEvent | SourceEven
         log.error({ status: 'full', error });
         return;
       }
+      case 'deleted': {
+        const error =
+          'The journal was deleted, so nothing more is sold. This process has the only copy of the stock: ' +
+          'save GET /catalog.csv before you stop it.';
+        log.error({ status: 'deleted', error });
+        return;
+      }
       case 'room':
         log.info('the disk has space again');
         return;

@@ -94,6 +94,7 @@ function openWith(
     onDamage,
     observe,
     fatal,
+    isOnlyCopy: () => true,
     segmentBytes,
     olderSnapshots: 1,
   } as const;

@@ -60,7 +60,7 @@ export function catalogService(environment: CatalogEnvironment, exit: () => void
 
 async function open(
   environment: CatalogEnvironment,
-  { host, log, meter }: ServiceContext,
+  { host, log, meter, setNotReady }: ServiceContext,
   exit: () => void,
   publish: InvalidationSource['publish'],
 ): Promise<Catalog> {
@@ -75,7 +75,10 @@ async function open(
     log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
     exit();
   };
-  const observe = toAll(logCatalogEvents(log), countEvents(meter));
+  const reportDeletion = ({ type }: { readonly type: string }): void => {
+    if (type === 'deleted') setNotReady?.('The journal was deleted.');
+  };
+  const observe = toAll(logCatalogEvents(log), countEvents(meter), reportDeletion);
   const opened = await new Promise<OpenedCatalog>((resolve) => {
     openCatalog({ ...environment, host, products, publish, fatal, observe }, resolve);
   });

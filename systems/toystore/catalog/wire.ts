@@ -4,11 +4,11 @@
  */
 
 import { MalformedBytes } from 'holdfast/std';
+import { decodeBinaryEntry, decodeBinarySnapshotPart } from './binary-records.ts';
 import type { StockLedgerEntry } from './core/entries.ts';
 import { type SnapshotPart, StockLedger } from './core/ledger.ts';
 import { Stock } from './core/stock.ts';
 import { ReservationOutcomes } from './core/verdicts.ts';
-import { decodeBinaryEntry, decodeBinarySnapshotPart } from './legacy/binary-records.ts';
 import { limits } from './limits.ts';
 
 /** Versions 1 and 2 are binary, and begin with a byte from 1 to 7. */

@@ -3,10 +3,7 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Discovery, Instance } from '../../../network/calls/index.ts';
 import { fixedDiscovery, instanceAt } from '../../../network/calls/serving/index.ts';
-import type { Addresses } from '../outbound/calls.ts';
-
-/** The base addresses of each service's instances. */
-export type DefaultAddresses = Readonly<Record<string, readonly string[]>>;
+import type { Addresses, DefaultAddresses } from '../outbound/calls.ts';
 
 /**
  * A fixed address comes first, and then the registry. Default addresses apply while `registered` has no

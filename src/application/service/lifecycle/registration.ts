@@ -4,9 +4,9 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Discovery, Instance, InstanceState } from '../../../network/calls/index.ts';
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
 import type { Announcement, RegistryClient, RegistryEvent } from '../../../network/registry/index.ts';
-import type { Addresses } from '../outbound/calls.ts';
+import type { Addresses, DefaultAddresses } from '../outbound/calls.ts';
 import { isLoopback, isWildcardHost, type ServiceEnvironment } from '../settings/environment.ts';
-import { type DefaultAddresses, discoveryOf } from './discovery.ts';
+import { discoveryOf } from './discovery.ts';
 import { pollUntilUrlReachable } from './reachable.ts';
 
 /** A service's use of the registry: discovering other services and registering this instance. */

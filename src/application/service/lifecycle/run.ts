@@ -1,4 +1,5 @@
 import { channel } from 'node:diagnostics_channel';
+import { resolve } from 'node:path';
 import type { ServiceDefinition } from '../define.ts';
 import { runProcess } from './process.ts';
 import type { StartOptions } from './running.ts';
@@ -26,6 +27,11 @@ export async function runService(definition: ServiceDefinition, options: RunOpti
       definition,
       options.host,
     );
+
+  // A service that is started by hand keeps the record of its database in its DATA_DIR.
+  const { DATA_DIR: dataDir } = process.env;
+  if (definition.database !== undefined && dataDir && dataDir !== ':memory:')
+    process.env.HOLDFAST_DATA_FOLDER ??= resolve('.holdfast');
 
   await runProcess(definition, options.host, (hooks) =>
     startService(definition, { ...options, ...hooks, env: process.env }),

@@ -69,3 +69,6 @@ export function logUpstreamChanges(event: CallsEvent, log: Logger): void {
 
 /** Base URLs by service: `{ 'echo-a': 'http://127.0.0.1:8080' }`. Undefined uses the registry. */
 export type Addresses = Readonly<Record<string, string | undefined>>;
+
+/** The base addresses of each service's instances. */
+export type DefaultAddresses = Readonly<Record<string, readonly string[]>>;

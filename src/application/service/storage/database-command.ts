@@ -58,10 +58,14 @@ async function reportOn(
   }
   if (declared === undefined) return { kind: 'none' };
 
+  const { ServicePlaceRecord } = await import('../../../storage/database/place-record/index.ts');
+  const record = ServicePlaceRecord.read(name, process.env);
+
   if (command === 'types') {
     if (declared.migrations.length === 0) return { kind: 'none' };
     const { generateTableTypes } = await import('../../../storage/database/engines/index.ts');
     const postgres = process.env.HOLDFAST_TYPES_POSTGRES || undefined;
+    if (postgres === undefined) await record?.check(declared.migrations);
     const fallback = process.env.DATABASE_URL?.trim() || undefined;
     return { kind: 'types', ...(await generateTableTypes(name, declared, { host, postgres, fallback })) };
   }
@@ -69,6 +73,7 @@ async function reportOn(
   const { databasePlace, openDatabase } = await import('../../../storage/database/index.ts');
   const place = databasePlace(name, process.env);
   const latest = declared.migrations.length;
+  const refusalIfNew = await record?.check(declared.migrations);
   if (command === 'status' && 'file' in place && !existsSync(place.file)) {
     return { kind: 'found', versionBefore: 0, version: 0, latest, system: 'sqlite', servers: [] };
   }
@@ -77,22 +82,16 @@ async function reportOn(
   process.on('warning', (warning) => {
     if (warning.name === 'DatabaseWarning') warnings.push(warning.message);
   });
-  const { openServiceDatabase } = await import('./open.ts');
-  const options = { host, service: name };
-  const database =
-    command === 'status'
-      ? await openDatabase(place, options)
-      : await openServiceDatabase(
-          name,
-          process.env,
-          { ...options, serviceMigrations: declared.migrations },
-          (text) => warnings.push(text),
-        );
+  const serviceMigrations = command === 'migrate' ? declared.migrations : undefined;
+  const database = await openDatabase(place, { host, service: name, serviceMigrations, refusalIfNew });
   try {
     const versionBefore = await database.schemaVersion(name);
     // The history of a folder that an earlier release misread can be longer or shorter than the list.
     const target = await database.latestSchemaVersion(name, declared.migrations);
-    if (command === 'migrate') await database.migrate(name, declared.migrations);
+    if (command === 'migrate') {
+      await database.migrate(name, declared.migrations);
+      warnings.push(...(record?.save() ?? []));
+    }
 
     const { system, servers } = database.status();
     const version = command === 'migrate' ? Math.max(target, versionBefore) : versionBefore;

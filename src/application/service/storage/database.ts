@@ -27,7 +27,7 @@ export class ServiceDatabase {
       // The `database` getter is not enumerable, so the context can still be spread.
       return Object.defineProperty(context, 'database', { get }) as ServiceContext;
     }
-    const { openServiceDatabase } = await import('./open.ts');
+    const { openServiceDatabase, restoreIdOf } = await import('./open.ts');
     const { host, log, meter, env } = context;
     const schema = { owner: name, migrations: declared.migrations };
     const options = {
@@ -43,7 +43,7 @@ export class ServiceDatabase {
     this.#database = await openServiceDatabase(name, env.variables, options, (error) =>
       log.warn({ error }),
     );
-    return { ...context, database: this.#database };
+    return { ...context, database: this.#database, restoreId: restoreIdOf(env.variables) };
   }
 
   get isReady(): boolean {

@@ -42,7 +42,8 @@ export class NodeDisk implements Disk {
     const syncsWrites = writeThrough && synced === undefined;
     this.#act(create ? 'room' : 'nothing', done, (settle) =>
       open(path, flags, 0o644, (error, descriptor) => {
-        if (error === null) settle(null, new NodeDiskFile(descriptor, this.#gate, { syncsWrites }));
+        if (error === null)
+          settle(null, new NodeDiskFile(descriptor, this.#gate, { syncsWrites, writeThrough }));
         else settle(error);
       }),
     );

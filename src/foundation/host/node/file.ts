@@ -1,4 +1,4 @@
-import { close, fdatasync, fstat, ftruncate, read, write } from 'node:fs';
+import { close, fdatasync, fstat, fstatSync, ftruncate, read, write } from 'node:fs';
 import { assert } from '../../std/index.ts';
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
 import { diskFailure } from './failure.ts';
@@ -23,14 +23,21 @@ export class NodeDiskFile implements DiskFile {
   readonly #gate: DiskFaultGate;
   /** Whether each write is followed by a sync, which emulates write-through where the OS lacks it. */
   readonly #syncsWrites: boolean;
+  /** Whether a finished write promises that its bytes are durable. */
+  readonly #isWriteThrough: boolean;
   #inFlight = 0;
   #closing: (() => void) | undefined;
   #closed = false;
 
-  constructor(descriptor: number, gate: DiskFaultGate, options: { readonly syncsWrites: boolean }) {
+  constructor(
+    descriptor: number,
+    gate: DiskFaultGate,
+    options: { readonly syncsWrites: boolean; readonly writeThrough: boolean },
+  ) {
     this.#descriptor = descriptor;
     this.#gate = gate;
     this.#syncsWrites = options.syncsWrites;
+    this.#isWriteThrough = options.writeThrough;
   }
 
   size(done: Done<number>): void {
@@ -69,8 +76,8 @@ export class NodeDiskFile implements DiskFile {
     this.#act('room', done, (settle) => {
       const next = (written: number): void => {
         if (written === bytes.byteLength) {
-          if (this.#syncsWrites) fdatasync(this.#descriptor, (error) => settle(ended(error)));
-          else settle({ ok: true, value: undefined });
+          if (this.#syncsWrites) fdatasync(this.#descriptor, (error) => settle(this.#written(error)));
+          else settle(this.#written(null));
           return;
         }
         const wanted = Math.min(bytes.byteLength - written, transferBytesMax);
@@ -107,6 +114,15 @@ export class NodeDiskFile implements DiskFile {
     if (this.#inFlight === 0) this.#closing();
   }
 
+  #written(error: Error | null): DiskOutcome<void> {
+    if (error !== null || !this.#isWriteThrough) return ended(error);
+    try {
+      return fstatSync(this.#descriptor).nlink === 0 ? { ok: false, failure: deletedFailure } : ended(null);
+    } catch (failure) {
+      return failed(failure as Error);
+    }
+  }
+
   #act<T>(need: DiskSpaceRequirement, done: Done<T>, start: (settle: Done<T>) => void): void {
     if (this.#closed) {
       refuseClosed(done);
@@ -122,6 +138,7 @@ export class NodeDiskFile implements DiskFile {
   }
 }
 
+const deletedFailure: DiskFailure = { kind: 'deleted', message: 'Its file was deleted.' };
 const closedFailure: DiskFailure = { kind: 'closed', message: 'The file is closed.' };
 
 function refuseClosed<T>(done: Done<T>): void {

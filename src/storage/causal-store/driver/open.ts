@@ -89,9 +89,11 @@ export function openCausalStore(options: CausalStoreOptions, done: (opened: Open
     // Damaged records are dropped. The peers have most of them, and send them again.
     onDamage: 'truncate' as const,
     fatal: (failure: { readonly message: string }) => options.fatal(failure.message),
+    isOnlyCopy: () => store?.members === 1,
     segmentBytes: options.segmentBytes,
     observe: (event: JournalEvent) => {
       if (makesRoom(event)) store?.journalMoved();
+      if (event.type === 'deleted') store?.journalDeleted();
       observe(event);
     },
   };

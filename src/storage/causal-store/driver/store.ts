@@ -256,6 +256,11 @@ export class CausalStore {
     this.#appends.retrySoon();
   }
 
+  /** @internal The only copy of the journal was deleted. */
+  journalDeleted(): void {
+    this.#appends.refuseAll();
+  }
+
   /** Flushes pending writes and closes. Requests in flight get no result. */
   close(done: () => void): void {
     this.#isClosed = true;

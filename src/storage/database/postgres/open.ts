@@ -19,7 +19,7 @@ import { schemaFromUrl, schemaParameterOf } from './url.ts';
 export interface PostgresOptions
   extends PostgresHostGroupOptions,
     ServiceTableFilter,
-    Pick<PlacementOptions, 'host'> {
+    Pick<PlacementOptions, 'host' | 'refusalIfNew'> {
   readonly connections?: ProcessConnections | undefined;
   readonly serviceMigrations?: Migrations | undefined;
 }
@@ -114,7 +114,7 @@ function placementOptionsOf(
   options: PostgresOptions,
   warn: WarnOnce,
 ): PlacementOptions | undefined {
-  const { host, service, hasNoMigrations, connections, serviceMigrations } = options;
+  const { host, service, hasNoMigrations, connections, serviceMigrations, refusalIfNew } = options;
   if (service === undefined) return undefined;
 
   return {
@@ -122,6 +122,7 @@ function placementOptionsOf(
     service,
     hasNoMigrations,
     migrations: serviceMigrations,
+    refusalIfNew,
     namesSchema: schemaParameterOf(url) !== undefined,
     prefersOwnSchema: connections?.urlWithSchemas === url,
     warn,

@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type {
   BeginTransactionOptions,
   DatabaseEngine,
@@ -26,11 +27,17 @@ import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { SqliteColumnTypeChecks } from './column-checks.ts';
 import { SqliteConnection } from './connection.ts';
+import { SqliteFilePresence } from './presence.ts';
 import { SqliteTableRebuild } from './rebuild.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 
 /** Opens a file that all instances on this machine may share. */
-export async function openSqlite(file: string, clock: Clock, warn: WarnOnce): Promise<DatabaseEngine> {
+export async function openSqlite(
+  file: string,
+  clock: Clock,
+  warn: WarnOnce,
+  log?: Logger,
+): Promise<DatabaseEngine> {
   if (file !== sqliteInMemoryPath) {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // The file may hold secrets, and SQLite gives its log the same mode. An existing file is not opened
@@ -42,7 +49,7 @@ export async function openSqlite(file: string, clock: Clock, warn: WarnOnce): Pr
     }
   }
   const engine = new SqliteEngine(file, clock);
-  await engine.open(warn).catch(async (error: unknown) => {
+  await engine.open(warn, log).catch(async (error: unknown) => {
     await engine.close();
     throw error;
   });
@@ -69,6 +76,7 @@ class SqliteEngine implements DatabaseEngine {
   #reader: SqliteConnection | undefined;
   #checks: SqliteColumnTypeChecks | undefined;
   #log: WriteAheadLog | undefined;
+  #presence: SqliteFilePresence | undefined;
   #storageError: { readonly error: unknown; readonly untilMs: number } | undefined;
 
   constructor(file: string, clock: Clock) {
@@ -79,7 +87,7 @@ class SqliteEngine implements DatabaseEngine {
     this.#writer = new SqliteConnection(file);
   }
 
-  async open(warn: WarnOnce): Promise<void> {
+  async open(warn: WarnOnce, log: Logger | undefined): Promise<void> {
     // The last pragma reads the database, which makes SQLite create the write-ahead log.
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
@@ -89,6 +97,7 @@ class SqliteEngine implements DatabaseEngine {
     this.#reader = reader;
     await this.#whenFree(() => reader.native.exec(pragmas));
     this.#log = new WriteAheadLog(reader.native, await open(`${this.#file}-wal`, 'r+'));
+    this.#presence = new SqliteFilePresence(this.#file, log);
   }
 
   read(statement: SqlStatement): Promise<StatementResult> {
@@ -97,6 +106,7 @@ class SqliteEngine implements DatabaseEngine {
   }
 
   async run(statement: SqlStatement): Promise<StatementResult> {
+    this.#refuseIfGone();
     await this.#takeLock(this.#clock.nowMs() + limits.busyMs);
     const result = await this.#whenFree(() => this.#write(statement)).finally(() => this.#lock.release());
     await this.#flushCommit();
@@ -108,6 +118,7 @@ class SqliteEngine implements DatabaseEngine {
     const isMigration = kind === 'migration' || kind === 'rebuild';
     const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
     const isReadOnly = accessMode === 'read only';
+    if (!isReadOnly) this.#refuseIfGone();
     await this.#takeLock(endMs, isUrgent);
     try {
       if (kind === 'rebuild') writer.native.exec('PRAGMA foreign_keys = OFF');
@@ -127,18 +138,31 @@ class SqliteEngine implements DatabaseEngine {
   }
 
   isReady(): boolean {
-    return this.#clock.nowMs() >= (this.#storageError?.untilMs ?? 0);
+    return this.#problem() === undefined;
   }
 
   servers(): readonly DatabaseServerState[] {
-    if (this.isReady()) return [{ name: this.#name, role: 'primary' }];
-    return [{ name: this.#name, role: 'down', error: describeError(this.#storageError?.error) }];
+    const problem = this.#problem();
+    if (problem === undefined) return [{ name: this.#name, role: 'primary' }];
+    const isGone = this.#presence?.check() !== undefined;
+    return [{ name: this.#name, role: 'down', error: describeError(problem), ...(isGone && { isGone }) }];
   }
 
   async close(): Promise<void> {
     await this.#log?.close();
     this.#reader?.close();
     this.#writer.close();
+  }
+
+  /** Returns why writes are not accepted, or undefined if they are. */
+  #problem(): unknown {
+    const hasStorageError = this.#clock.nowMs() < (this.#storageError?.untilMs ?? 0);
+    return this.#presence?.check() ?? (hasStorageError ? this.#storageError?.error : undefined);
+  }
+
+  #refuseIfGone(): void {
+    const gone = this.#presence?.check();
+    if (gone !== undefined) throw new DatabaseUnavailable(gone, { isTransient: false });
   }
 
   async #takeLock(endMs: number, isUrgent?: boolean): Promise<void> {
@@ -236,6 +260,9 @@ class SqliteEngine implements DatabaseEngine {
       throw new OutcomeUnknownError(error);
     });
     this.#storageError = undefined;
+
+    const gone = this.#presence?.check();
+    if (gone !== undefined) throw new OutcomeUnknownError(gone);
   }
 
   async #flush(): Promise<void> {

@@ -115,9 +115,11 @@ class Opening {
       // A snapshot may have come from a leader, and then the records before it do not add up to it.
       requiresLatestSnapshot: members.length > 1,
       segmentBytes,
+      isOnlyCopy: () => this.#log?.status().members.length === 1,
       fatal: (failure: { readonly message: string }) => fatal(failure.message),
       observe: (event: JournalEvent) => {
         if (makesRoom(event)) this.#log?.journalMoved();
+        if (event.type === 'deleted') this.#log?.journalDeleted();
         observe(event);
       },
     };

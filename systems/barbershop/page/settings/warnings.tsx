@@ -50,7 +50,7 @@ export function OwnerWarnings() {
   const shop = useShopState().value;
   const { length: mailCount } = useStore(undeliveredMailStore);
   useAsyncValue(reloadUndeliveredMails, limits.appointmentsRefreshMs);
-  const isDiskFull = useAsyncValue(bookingApi.disk, limits.appointmentsRefreshMs).value?.is_full;
+  const disk = useAsyncValue(bookingApi.disk, limits.appointmentsRefreshMs).value;
   if (shop === undefined) return null;
 
   const warnings = [
@@ -62,10 +62,16 @@ export function OwnerWarnings() {
       !isLocal(location.origin) &&
       t('Your links lead to {url}, which customers cannot reach.', { url: shop.public_url }),
   ].filter(Boolean);
-  if (warnings.length === 0 && !isDiskFull) return null;
+  if (warnings.length === 0 && !disk?.is_full && !disk?.is_data_gone) return null;
   return (
     <aside className="warnings" aria-label={t('Warnings')}>
-      {isDiskFull && (
+      {disk?.is_data_gone && (
+        <b>
+          {t('The shop’s data was deleted or moved on the server, so nothing can be saved.')}{' '}
+          {t('Do not stop the shop: its log says how to rescue the data.')}{' '}
+        </b>
+      )}
+      {disk?.is_full && (
         <b>
           {t(
             'The server’s disk is full or nearly full. Free some space, or bookings cannot be saved.',

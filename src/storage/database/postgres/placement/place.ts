@@ -32,6 +32,8 @@ export interface PlacementOptions
   readonly migrations: Migrations | undefined;
   /** Whether a new service gets a schema of its own even if the default schema has room for it. */
   readonly prefersOwnSchema: boolean;
+  /** Thrown if no schema of the database has anything of the service. */
+  readonly refusalIfNew?: HoldfastError | undefined;
 }
 
 export interface ServicePlace {
@@ -74,13 +76,30 @@ export async function placeService(
   const { current, defaultPath, ...connection } = must(facts, 'a row');
   const request = { ...options, ...connection, defaultSchema: current ?? engine.schema ?? 'public' };
 
-  const place = placeOf(await locateService(read, await surveySchemas(read), request), request);
+  const schemas = await surveySchemas(read);
+  const found = await locateService(read, schemas, request);
+  if (options.refusalIfNew !== undefined) {
+    // A service usually has its tables where it was found, which saves a query of each other schema.
+    const candidates = found === undefined ? schemas : [found.schema, ...schemas];
+    if (!(await hasDataInAny(read, candidates, request))) throw options.refusalIfNew;
+  }
+
+  const place = placeOf(found, request);
   if (place.isRecorded || options.migrations === undefined || !engine.isReady())
     return { ...place, defaultPath };
 
   const subject = `The placement of ${options.service}`;
   const recorded = await retryWhileLocked(options, subject, () => tryToRecord(engine, request));
   return { ...(recorded ?? place), defaultPath };
+}
+
+async function hasDataInAny(
+  query: Query,
+  schemas: readonly SurveyedSchema[],
+  request: Request,
+): Promise<boolean> {
+  for (const schema of schemas) if (await hasDataIn(query, schema, request)) return true;
+  return false;
 }
 
 /** Returns undefined if the database user may not write the record. */

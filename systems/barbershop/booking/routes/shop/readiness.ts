@@ -38,12 +38,13 @@ export const readinessHandlers = {
     };
   },
 
-  async disk(_, { env }) {
+  async disk(_, { env, database }) {
+    const isGone = database.status().servers.some((server) => server.isGone);
     const dataFolder = env.variables.HOLDFAST_DATA_FOLDER;
-    if (dataFolder === undefined) return { is_full: false };
+    if (isGone || dataFolder === undefined) return { is_full: false, is_data_gone: isGone };
 
     const { bavail: freeBlocks, bsize: blockBytes } = await statfs(dataFolder);
-    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin };
+    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin, is_data_gone: false };
   },
 } satisfies Partial<BookingHandlers>;
 

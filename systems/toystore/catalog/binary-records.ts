@@ -5,16 +5,16 @@
  */
 
 import { ByteReader, MalformedBytes } from 'holdfast/std';
-import type { Product } from '../../product.ts';
+import type { Product } from '../product.ts';
 import type {
   ProductQuantity,
   PurchaseRefusal,
   RequestId,
   ReservationOutcome,
   StockLedgerEntry,
-} from '../core/entries.ts';
-import type { SnapshotPart } from '../core/ledger.ts';
-import type { StockedProduct } from '../core/stock.ts';
+} from './core/entries.ts';
+import type { SnapshotPart } from './core/ledger.ts';
+import type { StockedProduct } from './core/stock.ts';
 
 const entryVersion = 1;
 /** Version 1 of a snapshot has no count of withdrawn stock. */

@@ -1,8 +1,8 @@
 import { MalformedBytes } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
-import type { StockLedgerEntry } from '../core/entries.ts';
-import { StockLedger } from '../core/ledger.ts';
-import { applyStockLedgerSnapshotChunk, decodeStockLedgerEntry } from '../wire.ts';
+import type { StockLedgerEntry } from './core/entries.ts';
+import { StockLedger } from './core/ledger.ts';
+import { applyStockLedgerSnapshotChunk, decodeStockLedgerEntry } from './wire.ts';
 
 /** The bytes are those that existing disks have. */
 const tux = { name: 'Tux', quantity: 3 };

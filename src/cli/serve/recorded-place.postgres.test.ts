@@ -1,0 +1,99 @@
+import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
+import { UsersProject } from './testing/users-project.ts';
+
+const refuses = (pattern) => ({ code: 1, text: expect.stringMatching(pattern) });
+
+async function postgres() {
+  const { env, remove } = await newPostgres();
+  onTestFinished(remove);
+  return env;
+}
+
+/** Adds a user, and returns all users. */
+async function serveOnce(project, env, name) {
+  const running = await project.launch('serve', env);
+  expect(running.isReady, running.output()).toBe(true);
+  await running.add('staff', name);
+  const users = await running.list('staff');
+  await running.stop();
+  return users;
+}
+
+it('refuses SQLite after PostgreSQL in every command, with the record in DATA_DIR alone', async () => {
+  const project = new UsersProject();
+  project.write('.holdfast', 'a file, in which not even root can create a folder');
+  const { DATABASE_URL: url } = await postgres();
+  const env = { DATA_DIR: 'volume', DATABASE_URL: url.replace(/\/\/(\w+)@/, '//$1:hunter2@') };
+  await serveOnce(project, env, 'ada');
+  const record = readFileSync(join(project.path, 'volume/.places/staff'), 'utf8');
+
+  for (const line of ['serve', 'db status staff', 'db migrate staff']) {
+    const result = await project.command(line, { DATA_DIR: 'volume' });
+    expect(result, line).toEqual(refuses(/its data in the PostgreSQL database.*holdfast db accept staff/));
+    expect(result.text + record).not.toContain('hunter2');
+  }
+  expect(existsSync(join(project.path, 'volume/staff.sqlite'))).toBe(false);
+  expect(readFileSync(join(project.path, 'volume/.places/staff'), 'utf8')).toBe(record);
+  expect(await serveOnce(project, env, 'bob')).toEqual(['ada', 'bob']);
+});
+
+it('moves to an empty database once that is accepted, and back to one with its tables', async () => {
+  const project = new UsersProject();
+  const first = await postgres();
+  const second = await postgres();
+  await serveOnce(project, {}, 'ada');
+
+  for (const env of [first, second]) {
+    expect(await project.command('serve', env)).toEqual(refuses(/has none of its tables/));
+    expect(await project.command('db status', env)).toEqual(refuses(/has none of its tables/));
+    expect((await project.command('db accept', env)).text).toMatch(/staff will use the PostgreSQL/);
+    expect(await serveOnce(project, env, 'bob')).toEqual(['bob']);
+  }
+  expect(await serveOnce(project, first, 'cy')).toEqual(['bob', 'cy']);
+
+  const tenant = { DATABASE_URL: `${first.DATABASE_URL}?schema=second` };
+  expect(await serveOnce(project, tenant, 'di')).toContain('di');
+});
+
+it('follows a moved folder, and refuses a start and a backup once a recorded file is gone', async () => {
+  const project = new UsersProject();
+  await serveOnce(project, { DATA_DIR: 'before' }, 'ada');
+  expect((await project.command('backup a.tgz', { DATA_DIR: 'before' })).code).toBe(0);
+
+  const env = { DATA_DIR: 'after' };
+  renameSync(join(project.path, 'before'), join(project.path, 'after'));
+  expect(await serveOnce(project, env, 'bob')).toEqual(['ada', 'bob']);
+  expect((await project.command('backup a.tgz --yes', env)).code).toBe(0);
+
+  rmSync(join(project.path, 'after/staff.sqlite'));
+  expect(await project.command('serve', env)).toEqual(refuses(/staff.sqlite, but that file is gone/));
+  expect(await project.command('backup b.tgz', env)).toEqual(refuses(/staff.sqlite, is gone/));
+  expect(existsSync(join(project.path, 'b.tgz'))).toBe(false);
+
+  await project.command('db accept staff', env);
+  expect(await serveOnce(project, env, 'cy')).toEqual(['cy']);
+  expect(await project.command('backup a.tgz --yes', env)).toEqual(refuses(/a backup of other data/));
+
+  await project.command('restore a.tgz --yes', env);
+  expect(await serveOnce(project, env, 'di')).toEqual(['ada', 'bob', 'di']);
+  expect((await project.command('backup a.tgz --yes', env)).code).toBe(0);
+});
+
+it('replaces no earlier backup after db reset, and gets its records back by a restore', async () => {
+  const project = new UsersProject();
+  await serveOnce(project, {}, 'ada');
+  await project.command('backup a.tgz');
+
+  await project.command('db reset staff');
+  expect(await serveOnce(project, {}, 'bob')).toEqual(['bob']);
+  expect(await project.command('backup a.tgz --yes')).toEqual(refuses(/Move that file away/));
+
+  const env = await postgres();
+  await project.command('db accept', env);
+  await serveOnce(project, env, 'cy');
+  await project.command('restore a.tgz --yes');
+  expect(await serveOnce(project, {}, 'di')).toEqual(['ada', 'di']);
+});

@@ -1,0 +1,3 @@
+/** Returns the text as one word of a POSIX shell's command line. */
+export const shellQuote = (text: string): string =>
+  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,0 +1,63 @@
+/**
+ * Data has an identity, which is copied and restored with it. Data that begins empty gets a new one. So a
+ * backup can tell an earlier state of the same data from other data.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type DataHome, dataFolderEntries, isInDataFolder } from './home.ts';
+import { makeFolder } from './make-folder.ts';
+
+export const identityFileName = '.identity';
+
+/** `holdfast restore` writes a new id into this file, beside the data that it has restored. */
+export const restoreIdFileName = '.restore-id';
+
+export interface DataIdentity {
+  readonly id: string;
+  /** Whether the data is older than its identity, so that an archive without one may be a backup of it. */
+  readonly isInherited: boolean;
+}
+
+const folderOf = ({ dataFolder, dataDir }: DataHome): string => dataDir ?? join(dataFolder, 'data');
+
+/** Gives the data a new identity if it has none, or if it is empty. Call it before anything is stored. */
+export function ensureDataIdentity(home: DataHome): void {
+  try {
+    if (!holdsData(home)) writeIdentity(home, false, 'w');
+    else writeIdentity(home, true, 'wx');
+  } catch {
+    // The data has an identity, or the folder is read-only.
+  }
+}
+
+/** Call it when a part of the data begins empty. */
+export function renewDataIdentity(home: DataHome): void {
+  writeIdentity(home, false, 'w');
+}
+
+function writeIdentity(home: DataHome, isInherited: boolean, flag: 'w' | 'wx'): void {
+  const identity: DataIdentity = { id: randomUUID(), isInherited };
+  makeFolder(folderOf(home));
+  writeFileSync(join(folderOf(home), identityFileName), JSON.stringify(identity), { flag, flush: true });
+}
+
+function holdsData(home: DataHome): boolean {
+  if (home.dataDir === undefined && existsSync(join(home.dataFolder, 'engines'))) return true;
+
+  const folder = folderOf(home);
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  const isShared = home.dataDir !== undefined && isInDataFolder(home);
+  const notData = ['lost+found', ...(isShared ? dataFolderEntries : [])];
+  return names.some((name) => !name.startsWith('.') && !notData.includes(name));
+}
+
+/** Returns the id of the restore that brought the data, if any. Compose has it beside the secrets. */
+export function readRestoreId(home: DataHome | undefined, secrets: string | undefined): string | undefined {
+  const folders = [secrets, home && folderOf(home)];
+  const file = folders
+    .flatMap((folder) => (folder ? join(folder, restoreIdFileName) : []))
+    .find(existsSync);
+  return file && readFileSync(file, 'utf8').trim();
+}

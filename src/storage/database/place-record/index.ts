@@ -1,0 +1,1 @@
+export { ServicePlaceRecord } from './place-record.ts';
