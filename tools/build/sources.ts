@@ -17,7 +17,8 @@ const shippedFolder = /^(src|systems\/(echo|kvs|toystore|barbershop))\//;
 const sourceOnlyFolder = /^src\/verification\/|\/(testing|acceptance|page)\//;
 
 /** The packages that most processes load and that consist of many files, with their own dependencies. */
-const builtPackage = /^(fastify|kysely|zod|jose|@bufbuild\/protobuf|@connectrpc\/connect)(\/|$)/;
+const builtPackage =
+  /^(fastify|kysely|zod|jose|@exodus\/bytes|@bufbuild\/protobuf|@connectrpc\/connect)(\/|$)/;
 
 /** Large dependencies of Fastify, which it loads only on demand. */
 const lazyPackage = /^(pino|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)(\/|$)/;

@@ -82,7 +82,7 @@ async function configOf(file: string | undefined, invocation: CommandInvocation)
 function readConfig(file: string, shown: string): GatewayConfig {
   let text: string;
   try {
-    text = decodeTextFile(readFileSync(file)).text;
+    text = decodeTextFile(readFileSync(file));
   } catch (error) {
     throw new HoldfastError('not_found', `${shown} cannot be read: ${describeError(error)}`);
   }

@@ -12,7 +12,6 @@ it.each([
   ['an indented comment', Buffer.from(`A=\n  # B=2\n${text}`.replace('A=\n', 'EMPTY=\n'))],
   ['UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
   ['UTF-16, big-endian', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-  ['Windows-1252', Buffer.from(text, 'latin1')],
 ])('reads a file saved with %s', (_, bytes) => {
   expect({ ...parseEnvFile(bytes) }).toEqual({ TOY: 'Pokémon', NOTE: 'two\nlines', EMPTY: '' });
 });

@@ -16,7 +16,7 @@ export function parseEnvFile(
   bytes: Uint8Array,
   warn: (text: string) => void = ignore,
 ): Record<string, string> {
-  const text = decodeTextFile(bytes).text.replace(/\r\n?/g, '\n');
+  const text = decodeTextFile(bytes).replace(/\r\n?/g, '\n');
   const rest = text.replace(assignment, (found) => found.replace(/[^\n]/g, ''));
   const wrong = rest.split('\n').flatMap((line, index) => (/^\s*(#|$)/.test(line) ? [] : index + 1));
   if (wrong.length > 0) {

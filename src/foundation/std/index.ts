@@ -45,4 +45,4 @@ export { Prng } from './prng.ts';
 export { type DetailsLog, sendableDetailsOf } from './public-details.ts';
 export { markAsFailure, throwIfFailure } from './returned-failure.ts';
 export { shellQuote } from './shell.ts';
-export { type DecodedText, decodeTextFile } from './text.ts';
+export { decodeTextFile, decodeTextFileLeniently } from './text.ts';

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
-import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
+import { decodeTextFile, describeError, didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type DatabaseSchemaSource,
   nodeCommandsOf,
@@ -92,8 +92,13 @@ export function checkSimulatedProgramOptions(programs: Readonly<Record<string, P
 }
 
 function readEnvFile(file: string): ProcessEnvironment {
-  const isFile = statSync(file, { throwIfNoEntry: false })?.isFile();
-  return isFile ? parseEnv(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) : {};
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return {};
+
+  try {
+    return parseEnv(decodeTextFile(readFileSync(file)));
+  } catch (error) {
+    throw new HoldfastError('invalid_argument', `${file}: ${describeError(error)}`);
+  }
 }
 
 /** Returns undefined unless the shell command does nothing but start Node with a file. */

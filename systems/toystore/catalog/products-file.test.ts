@@ -53,12 +53,9 @@ describe('the list of toys', () => {
     expect(parseProductsCsv(Buffer.from(`\ufeff${text}`, 'utf16le'), 'f')).toEqual(expected);
   });
 
-  it('the product list may be in Windows-1252, with a warning', () => {
-    const warnings: string[] = [];
+  it('a product list in a code page is refused', () => {
     const bytes = Buffer.from(`${head}\r\nPok\xe9mon\x99,4.5,7\r\n`, 'latin1');
-    const products = parseProductsCsv(bytes, 'f', (warning) => warnings.push(warning));
-    expect(products).toEqual([{ name: 'Pokémon™', price: 4.5, quantity: 7 }]);
-    expect(warnings).toEqual([expect.stringContaining('was read as windows-1252')]);
+    expect(() => parseProductsCsv(bytes, 'toys.csv')).toThrow(/toys.csv .* line 2 .* save it as UTF-8/);
   });
 
   it('the product list is read back as it was written', () => {

@@ -14,19 +14,12 @@ const addedFields = Object.entries(Product.shape).filter(([column]) => !required
 const addedColumns = addedFields.map(([column]) => column);
 
 /**
- * Reads the toys of a CSV file with a column for each field of a toy. `warn` is called if the encoding
- * had to be guessed. Throws `invalid_argument` with the line and the cause.
+ * Reads the toys of a CSV file with a column for each field of a toy. Throws `invalid_argument` with the line
+ * and the cause.
  */
-export function parseProductsCsv(
-  bytes: Uint8Array,
-  file: string,
-  warn?: (message: string) => void,
-): Product[] {
+export function parseProductsCsv(bytes: Uint8Array, file: string): Product[] {
   try {
-    const { text, encoding, isGuessed } = decodeTextFile(bytes);
-    const products = productsOf(readCsvTable(text, requiredColumns, addedColumns));
-    if (isGuessed) warn?.(`${file} is not UTF-8 and was read as ${encoding}: check the names of the toys.`);
-    return products;
+    return productsOf(readCsvTable(decodeTextFile(bytes), requiredColumns, addedColumns));
   } catch (error) {
     const message = `${file} is not a valid list of toys: ${(error as Error).message}`;
     throw new HoldfastError('invalid_argument', message);
@@ -92,12 +85,12 @@ export function productsToCsv(products: readonly Readonly<Record<string, unknown
 }
 
 /** Throws `invalid_argument`, also when the file cannot be read. */
-export function readProducts(file: string, warn?: (message: string) => void): Product[] {
+export function readProducts(file: string): Product[] {
   let bytes: Uint8Array;
   try {
     bytes = readFileSync(file);
   } catch (cause) {
     throw new HoldfastError('invalid_argument', `The list of toys cannot be read: ${file}`, { cause });
   }
-  return parseProductsCsv(bytes, file, warn);
+  return parseProductsCsv(bytes, file);
 }

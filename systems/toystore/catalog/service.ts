@@ -67,7 +67,7 @@ async function open(
   const path = environment.productsFile;
   let fileProducts: readonly Product[] | undefined;
   const products = () => {
-    fileProducts ??= readProducts(path, (warning) => log.warn(warning));
+    fileProducts ??= readProducts(path);
     return fileProducts;
   };
   const fatal = (message: string): void => {

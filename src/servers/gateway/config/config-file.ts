@@ -147,7 +147,7 @@ async function read(file: string): Promise<FileText> {
       if (size > limits.fileBytesMax) {
         return { why: `${file} has ${size} bytes: a config may have ${limits.fileBytesMax}.` };
       }
-      return { text: decodeTextFile(await handle.readFile()).text };
+      return { text: decodeTextFile(await handle.readFile()) };
     } finally {
       await handle.close();
     }

@@ -61,7 +61,7 @@ test('reads what editors on Windows save, and refuses what it would misread', ()
   expect(migrationsIn(folder).map(({ up }) => up)).toEqual([["SELECT 'é\n'"], ["SELECT 'é\n'"]]);
 
   writeFileSync(join(folder, '3.sql'), Buffer.from("SELECT 'é'", 'latin1'));
-  expect(() => migrationsIn(folder)).toThrow('3.sql is not UTF-8');
+  expect(() => migrationsIn(folder)).toThrow('3.sql: line 1 is not UTF-8');
   expect(() => read({ 'seed.sql': '' })).toThrow('begin its name with a number');
   expect(() => read({ '1_users.js': '' })).toThrow('neither an SQL file nor a folder');
   expect(() => migrationsIn(join(folder, 'gone'))).toThrow('no folder of migrations');

@@ -1,13 +1,21 @@
 import { readFileSync, statSync } from 'node:fs';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import {
+  decodeTextFile,
+  decodeTextFileLeniently,
+  describeError,
+  HoldfastError,
+} from '../../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 export function throwInvalidInputFile(file: string, problem: string): never {
   throw new HoldfastError('invalid_argument', `${file} ${problem}`);
 }
 
-/** Reads a file that the user named, in UTF-8 or, as PowerShell saves it, in UTF-16. */
-export function readInputFile(file: string): string {
+/** How a file of another format begins, and what to tell the user who has named one. */
+type OtherFormat = readonly [start: RegExp, problem: string];
+
+/** Reads a text file that the user named. */
+export function readInputFile(file: string, otherFormats: readonly OtherFormat[] = []): string {
   const stats = statSync(file, { throwIfNoEntry: false });
   if (!stats?.isFile())
     throwInvalidInputFile(file, 'is not a file. Give the path of a file on this machine.');
@@ -16,7 +24,13 @@ export function readInputFile(file: string): string {
   }
 
   const bytes = readFileSync(file);
-  const byteOrderMark = bytes.toString('hex', 0, 2);
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[byteOrderMark] ?? 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
+  for (const [start, problem] of otherFormats) {
+    if (start.test(decodeTextFileLeniently(bytes).trimStart())) throwInvalidInputFile(file, problem);
+  }
+
+  try {
+    return decodeTextFile(bytes);
+  } catch (error) {
+    throwInvalidInputFile(file, `cannot be read: ${describeError(error)}`);
+  }
 }

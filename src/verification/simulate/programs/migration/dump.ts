@@ -26,10 +26,7 @@ const otherFormats = [
 
 /** Reads the statements of a schema file, such as the plain output of pg_dump. */
 export function readDump(file: string): DumpStatement[] {
-  const text = readInputFile(file).replaceAll(/\r+\n?/g, '\n');
-  for (const [start, problem] of otherFormats) {
-    if (start.test(text.trimStart())) throwInvalidInputFile(file, problem);
-  }
+  const text = readInputFile(file, otherFormats).replaceAll(/\r+\n?/g, '\n');
 
   const blocks: string[] = [];
   const withoutRows = text.replace(copyBlock, (_, statement: string, padding: string, rows: string) => {
