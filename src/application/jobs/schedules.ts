@@ -74,7 +74,6 @@ export class ScheduleRunner {
     this.#entries = plans.flatMap(({ name, timing }) => {
       if (!timing) return [];
       const times = scheduleDueTimesOf(name, timing, this.#startedMs);
-      for (const warning of times.warnings) context.log.warn(warning);
       return { ...timing, name, times, checkAtMs: 0, checkedAtMs: this.#startedMs };
     });
   }
