@@ -30,7 +30,7 @@ export {
 } from './headers.ts';
 export { Heap } from './heap.ts';
 export { repeatedInterruptMs } from './interrupts.ts';
-export { jsonOrUndefined } from './json.ts';
+export { exactJsonTextOf, jsonOrUndefined } from './json.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
 export {

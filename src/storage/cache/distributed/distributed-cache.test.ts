@@ -47,6 +47,28 @@ it('treats a failed shard, a corrupt entry and a failed check as misses', async 
   expect(events).toEqual(['shard-failed', 'miss', 'miss', 'miss']);
 });
 
+it.each([new Date(0), new Set([1]), Number.NaN, 1n, [undefined], new URL('a://b')])(
+  'rejects %o, which JSON would change, also while its shard is down',
+  async (field) => {
+    const down = () => Promise.reject(new Error('down'));
+    for (const shards of [undefined, new Map([['only', { get: down, set: down }]])]) {
+      const cache = await DistributedCache.open({ ...options, shards });
+
+      await expect(cache.set('a', { field })).rejects.toThrow('The cache test cannot store the field');
+      await expect(cache.read('a', async () => ({ field }))).rejects.toThrow('JSON would change it');
+      expect(await cache.get('a')).toBeUndefined();
+    }
+  },
+);
+
+it('returns the same on a miss as on a hit, for a row without a prototype', async () => {
+  const cache = await DistributedCache.open({ ...options, ttlMs: 600_000 });
+  const load = async () => Object.assign(Object.create(null), { name: 'a\0', note: undefined });
+
+  expect(await cache.read('a', load)).toStrictEqual({ name: 'a\0' });
+  expect(await cache.get('a')).toStrictEqual({ name: 'a\0' });
+});
+
 it('refuses bad options without showing a password', async () => {
   const redis = 'redis://127.0.0.1,http://user:secret@127.0.0.1';
   await expect(DistributedCache.open({ ...options, redis })).rejects.toThrow(/^A cache takes(?!.*secret)/);

@@ -1,5 +1,11 @@
 import type { Clock } from '../../../foundation/host/index.ts';
-import { HashRing, HoldfastError, must, type Observe } from '../../../foundation/std/index.ts';
+import {
+  exactJsonTextOf,
+  HashRing,
+  HoldfastError,
+  must,
+  type Observe,
+} from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { ShardEvent } from '../sharded-cache.ts';
 import { MemoryShard } from './memory-shard.ts';
@@ -68,16 +74,24 @@ export class DistributedCache<Value> {
     this.#ring.set(new Map([...this.#shards.keys()].map((name) => [name, 1])));
   }
 
-  /** Returns the cached value, or loads it and stores it in the background. Only `load` can reject. */
+  /**
+   * Returns the cached value, or loads it and stores it in the background. Rejects if `load` does, and with a
+   * TypeError if JSON would change the loaded value.
+   */
   async read<Loaded extends Value | undefined>(
     key: string,
     load: () => Promise<Loaded>,
   ): Promise<Value | Loaded> {
     const cached = await this.get(key);
     if (cached !== undefined) return cached;
+
     const value = await load();
-    if (value !== undefined) void this.set(key, value);
-    return value;
+    if (value === undefined) return value;
+
+    const text = this.#textOf(value);
+    void this.#store(key, text);
+    // A miss returns what a hit will: an object of its own, without undefined fields.
+    return JSON.parse(text) as Value;
   }
 
   /** Resolves to undefined for a miss. It never rejects. */
@@ -93,17 +107,30 @@ export class DistributedCache<Value> {
     return value;
   }
 
-  /** Stores a value if its shard is available. It never rejects. */
+  /** Stores a value if its shard is available. Rejects with a TypeError if JSON would change the value. */
   async set(key: string, value: Value): Promise<void> {
-    await this.#use(key, async (shard) => {
-      await shard.set(key, JSON.stringify(value), this.#options.ttlMs);
-      this.#options.observe?.({ type: 'stored', key });
-    });
+    if (value !== undefined) await this.#store(key, this.#textOf(value));
   }
 
   /** Closes the connections to Redis. */
   close(): void {
     this.#redis?.close();
+  }
+
+  #textOf(value: unknown): string {
+    const errorOf = (part: string): Error =>
+      new TypeError(
+        `The cache ${this.#options.name} cannot store ${part}, because JSON would change it: ` +
+          'use plain objects, arrays, strings, finite numbers, booleans and null.',
+      );
+    return exactJsonTextOf(value, errorOf);
+  }
+
+  async #store(key: string, text: string): Promise<void> {
+    await this.#use(key, async (shard) => {
+      await shard.set(key, text, this.#options.ttlMs);
+      this.#options.observe?.({ type: 'stored', key });
+    });
   }
 
   async #use<T>(key: string, work: (shard: Shard) => Promise<T>): Promise<T | undefined> {

@@ -1,5 +1,5 @@
 import { isAnyArrayBuffer, isDate, isMap, isPromise, isSet } from 'node:util/types';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { exactJsonTextOf, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine, SqlStatement } from '../engine.ts';
 
 /** Returns the statement with the values that the driver binds. Throws for a value that would be changed. */
@@ -64,24 +64,12 @@ function forSqlite(value: unknown): unknown {
 
 /** Serializes the value of a `{json}` column. Throws if it would not be read back as it is. */
 export function serializeJsonColumn(value: unknown, column: string): string {
-  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, converted: unknown) {
-    const original = this[key];
-    const isOmitted = original === undefined && !Array.isArray(this);
-    if (isJsonText(key) && (isOmitted || (isJsonValue(original) && original === converted)))
-      return original;
-    throw new TypeError(
-      `${column} cannot store ${key === '' ? 'this value' : `the field ${JSON.stringify(key)}`}: ` +
+  const errorOf = (part: string): Error =>
+    new TypeError(
+      `${column} cannot store ${part}: ` +
         'use plain objects, arrays, finite numbers, booleans, null and well-formed text without NUL.',
     );
-  });
+  return exactJsonTextOf(value, errorOf, isJsonbText);
 }
 
-const isJsonText = (text: string): boolean => text.isWellFormed() && !text.includes('\0');
-
-function isJsonValue(value: unknown): boolean {
-  if (typeof value === 'string') return isJsonText(value);
-  if (typeof value !== 'object') return typeof value === 'boolean' || Number.isFinite(value);
-  if (value === null || Array.isArray(value)) return true;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
-}
+const isJsonbText = (text: string): boolean => text.isWellFormed() && !text.includes('\0');
