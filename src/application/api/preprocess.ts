@@ -30,6 +30,8 @@ export interface Preprocessing {
   readonly ignoredTypes: readonly string[];
   /** The characters at which the function splits a text into a list. */
   readonly separators: readonly string[];
+  /** A text that the function reads as another amount than the number to which it is converted. */
+  readonly ambiguousText: string | undefined;
 }
 
 const preprocessingKeyword = 'x-preprocessing';
@@ -58,6 +60,7 @@ export function textInputSchemaOf(schema: Schema, { splitsLists = true } = {}): 
     const preprocessing: Preprocessing = {
       ignoredTypes: isSampled ? ignoredTypesOf(run) : [],
       separators: isSampled && splitsLists ? separatorsOf(run) : [],
+      ambiguousText: isSampled ? ambiguousTextOf(run, type === 'array') : undefined,
     };
     return { [preprocessingKeyword]: preprocessing };
   };
@@ -94,17 +97,37 @@ export function needsText(
   return isSplit || ignoredTypes.includes('array');
 }
 
-function ignoredTypesOf(run: PreprocessFunction): string[] {
-  const tellsApart = (inputs: readonly unknown[]): boolean => {
-    const [first, ...others] = inputs.map((input) => resultOf(run, input));
-    return others.some((other) => firstDifferingField(first, other, false) !== undefined);
-  };
+function tellsApart(run: PreprocessFunction, inputs: readonly unknown[]): boolean {
+  const [first, ...others] = inputs.map((input) => resultOf(run, input));
+  return others.some((other) => firstDifferingField(first, other, false) !== undefined);
+}
 
+function ignoredTypesOf(run: PreprocessFunction): string[] {
   // A value is ignored if it has the same result as one that means nothing to the function.
   const meaningless = {};
   return samples
-    .filter(({ values, texts }) => tellsApart(texts) && !tellsApart([meaningless, ...values]))
+    .filter(({ values, texts }) => tellsApart(run, texts) && !tellsApart(run, [meaningless, ...values]))
     .map(({ type }) => type);
+}
+
+/** The last one shows a function that takes a point for a separator of thousands. */
+const amountTexts = ['5', '50', '1000000', '1.000'];
+
+function ambiguousTextOf(run: PreprocessFunction, isList: boolean): string | undefined {
+  const amountOf = (sample: unknown): number => {
+    const [result] = [resultOf(run, sample)].flat();
+    return ['number', 'bigint', 'string'].includes(typeof result) ? Number(result) : Number.NaN;
+  };
+
+  // A function that has no use for texts yields a constant for them.
+  const readsTexts = tellsApart(run, isList ? [...amountTexts, ['5'], ['50']] : amountTexts);
+  if (!readsTexts) return undefined;
+
+  return amountTexts.find((text) => {
+    const ofNumber = amountOf(isList ? [Number(text)] : Number(text));
+    const ofTexts = (isList ? [text, [text]] : [text]).map(amountOf).filter(Number.isFinite);
+    return Number.isFinite(ofNumber) && ofTexts.some((ofText) => ofText !== ofNumber);
+  });
 }
 
 function separatorsOf(run: PreprocessFunction): string[] {

@@ -16,6 +16,7 @@ import {
 } from '../openapi/json-schema.ts';
 import { textInputSchemaOf } from '../preprocess.ts';
 import { createUrlParameterParser, jsonInputQueryParameterName, toUrlParameterText } from '../url.ts';
+import { refuseAmbiguousAmounts } from './ambiguous-amounts.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
 import { FormInputConverter, withFileHashes } from './form-input.ts';
@@ -40,6 +41,8 @@ type Checked = ValidatedRequest | { readonly problems: readonly FieldProblem[] }
 export function createRequestValidator(
   binding: Binding,
 ): (raw: Request, request: OperationRequest, form?: FormBody) => Promise<Checked> {
+  refuseAmbiguousAmounts(binding);
+
   const { operation } = binding;
   const readInput = validatingReader(binding);
   const parts = (['headers', 'cookies'] as const).flatMap((part) => {
