@@ -69,13 +69,17 @@ const receivedValues = Object.entries({
   'the data of a returned failure': async ({ bank }) => (await bank.decline.result()).error.data,
 });
 
-const twice = /price: would pass through the same transform twice/;
+const twice = /price: [cw]ould pass through the same transform twice/;
 
 describe.each(receivers)('%s', (_, pass) => {
   const send = (line, context) => pass(line, context).catch((error) => error.message);
 
   it.each(receivedValues)('refuses %s, which a shared transform would change', async (_, receive) => {
     expect(await buy(async (_, context) => send(await receive(context), context))).toMatch(twice);
+  });
+
+  it("refuses a handler's input, which a shared transform would change", async () => {
+    expect(await buy(send)).toMatch(twice);
   });
 
   it("refuses a saga's input, which a shared transform would change", async () => {
@@ -114,10 +118,6 @@ describe.each([
     const parent = saga.child('pay', { saga: line, input: ({ results }) => pick(results) });
     expect((await runSaga(parent)).pay).toEqual({ got: { price: 200 } });
   });
-});
-
-it("transforms a handler's input once on its way to a stream call", async () => {
-  expect(await buy((input, { bank }) => firstOf(bank.watch(input)))).toBe(200);
 });
 
 it.each([
@@ -203,12 +203,15 @@ it.each([
   ['a lazy schema', z.lazy(() => Line), 0],
   ['a recursive schema', Tree, 20],
   ['a schema that recurs through a getter', TreeWithGetter, 20],
-])('transforms a value of %s once on its way through a call and two outputs', async (_, Input, depth) => {
+])('transforms a value of %s once on its way through two outputs', async (_, Input, depth) => {
   const operations = { pass: { input: Input, output: Input } };
   const Front = defineApi('front', operations);
   const Back = defineApi('back', operations);
   await using app = await startServices([
-    implement(Front, { uses: { back: Back }, handlers: { pass: (input, { back }) => back.pass(input) } }),
+    implement(Front, {
+      uses: { back: Back },
+      handlers: { pass: (_, { back }) => back.pass(treeOf(2, depth)) },
+    }),
     implement(Back, { handlers: { pass: (input) => input } }),
   ]);
 

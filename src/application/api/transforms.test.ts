@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { decodePayload, preparePassedInput, withDates } from '../../foundation/schema/index.ts';
+import { checkPassedInput, decodePayload, withDates } from '../../foundation/schema/index.ts';
 import { defineEvent } from '../events/index.ts';
 import { defineJob } from '../jobs/index.ts';
 import { defineSaga } from '../transactions/index.ts';
@@ -251,53 +251,80 @@ it("does not transform a handler's input again in its saga, output or failure", 
   await expect(shop.decline(order)).rejects.toMatchObject({ data: { price: 200 } });
 });
 
-it('transforms an input once on its way through a call, an event and a job', async () => {
-  const Placed = defineEvent('shop.placed', z.object({ order: Order }));
-  const Ship = defineJob('ship', z.object({ lines: z.array(Line) }));
-  const Ledger = defineApi('ledger', { book: { input: Order, output: Order } });
-  const api = defineApi('shop', {
-    buy: { input: Order, output: Order },
-    wrap: { input: Order, output: z.object({ order: Order }) },
+describe('an event or a job that shares a transform with an input of its service', () => {
+  const Email = z.object({ email: z.string().transform((text) => text.toLowerCase()) });
+
+  async function passOn(Input, Payload, given, pass) {
+    const Placed = defineEvent('shop.placed', Payload);
+    const Ship = defineJob('ship', Payload);
+    const api = defineApi('shop', { publish: { input: Input }, enqueue: { input: Input } });
+    const arrived = [];
+    const effect = ({ payload }) => void arrived.push(payload);
+    const refusals = [];
+    const send = (database, write) =>
+      database
+        .transaction()
+        .execute(async (tx) => void (await write(tx)))
+        .catch((error) => void refusals.push(error.message));
+
+    await using app = await startServices([
+      implement(api, {
+        publishes: [Placed],
+        consumers: { book: { on: Placed, effect } },
+        jobs: { ship: { on: Ship, effect } },
+        handlers: {
+          publish: (input, { database }) => send(database, (tx) => tx.publish(Placed, pass(input))),
+          enqueue: (input, { database }) => send(database, (tx) => tx.enqueue(Ship, pass(input))),
+        },
+      }),
+    ]);
+    await app.client(api).publish(given);
+    await app.client(api).enqueue(given);
+    await app.delivered();
+    await app.runJobs();
+    return { arrived, refusals };
+  }
+
+  it.each([
+    ['the input', (input) => input],
+    ['a copy', (input) => ({ ...input })],
+    ['a number of its own', () => ({ price: 7 })],
+  ])('refuses %s', async (_, pass) => {
+    const refusal = expect.stringMatching(/price: could pass through the same transform twice.* new name/);
+    expect(await passOn(Order, Line, order, pass)).toEqual({ arrived: [], refusals: [refusal, refusal] });
   });
-  const shipped = [];
 
-  await using app = await startServices([
-    implement(Ledger, { handlers: { book: (input) => input } }),
-    implement(api, {
-      uses: { ledger: Ledger },
-      publishes: [Placed],
-      consumers: {
-        ship: {
-          on: Placed,
-          handle: ({ payload }, { tx }) =>
-            tx.enqueue(Ship, { lines: [{ price: 300 }, ...payload.order.lines] }),
-        },
-      },
-      jobs: { ship: { on: Ship, effect: ({ payload }) => void shipped.push(payload) } },
-      handlers: {
-        async buy(input, { database, ledger }) {
-          const booked = await ledger.book(input);
-          await database.transaction().execute((tx) => tx.publish(Placed, { order: input }));
-          return booked;
-        },
-        wrap: (input) => ({ order: input }),
-      },
-    }),
-  ]);
+  it('takes a value that the transform does not change', async () => {
+    const { arrived } = await passOn(Email, Email, { email: 'Ada' }, (input) => ({ ...input }));
+    expect(arrived).toEqual([{ email: 'ada' }, { email: 'ada' }]);
+  });
 
-  const inCents = { price: 200, lines: [{ price: 300 }] };
-  expect(await app.client(api).buy(order)).toEqual(inCents);
-  expect(await app.client(api).wrap(order)).toEqual({ order: inCents });
+  it('applies a transform that no input has', async () => {
+    const { arrived } = await passOn(PlainLine, Line, { price: 2 }, (input) => input);
+    expect(arrived).toEqual([{ price: 200 }, { price: 200 }]);
+  });
 
-  await app.delivered();
-  await app.runJobs();
-  expect(shipped).toEqual([{ lines: [{ price: 30_000 }, { price: 300 }] }]);
+  it("refuses a copy of a saga's input", async () => {
+    const Ship = defineJob('ship', Line);
+    const saga = defineSaga('order', Line).step('ship', {
+      run: ({ database, input }) => database.enqueue(Ship, { ...input }).catch((error) => error.message),
+    });
+    await using app = await startServices([
+      implement(Shop, {
+        sagas: { saga },
+        jobs: { ship: { on: Ship, effect() {} } },
+        handlers: { buy: (_, { sagas }) => sagas.saga.run({ price: 2 }) },
+      }),
+    ]);
+
+    expect((await app.client(Shop).buy()).ship).toContain('the same transform twice');
+  });
 });
 
 it('passes on a result, and not its argument, if a second run would not change it', async () => {
   const Card = z.object({ number: z.string().transform((number) => number.slice(-4)) });
   const card = await decodePayload(Card, '{"number":"4242424242424242"}');
-  expect((await preparePassedInput(Card, card.value)).value).toEqual({ number: '4242' });
+  expect((await checkPassedInput(Card, card.value)).value).toEqual({ number: '4242' });
 });
 
 it('warns if a saga shares a transform with an operation that it can call', () => {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import { drainWorkOnServiceDrain } from '../background/index.ts';
@@ -32,6 +33,7 @@ export async function openEventRuntime(
   service: string,
   options: AnyEventOptions,
   scope: ServiceContext,
+  inputSchemas: readonly Schema[],
 ): Promise<EventRuntime> {
   const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
   const { database, host, log } = scope;
@@ -40,7 +42,8 @@ export async function openEventRuntime(
 
   await migrateEventTables(database);
   const metrics = eventMetrics(scope);
-  const producer = publishes.length === 0 ? undefined : await EventProducer.open(service, publishes, scope);
+  const producer =
+    publishes.length === 0 ? undefined : await EventProducer.open(service, publishes, scope, inputSchemas);
 
   // Long polls get their own client. They would distort the latency by which other calls are balanced.
   const needsClient = plans.length > 0 && host.isSimulated !== true;

@@ -1,4 +1,5 @@
 import type { Host } from '../../foundation/host/index.ts';
+import type { Schema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import type { EventType } from './event.ts';
@@ -10,9 +11,10 @@ export async function openEvents(
   service: string,
   options: AnyEventOptions,
   scope: ServiceContext,
+  inputSchemas: readonly Schema[] = [],
 ): Promise<EventRuntime> {
   // Contracts import this folder too, and should not load the database.
-  return (await import('./open.ts')).openEventRuntime(service, options, scope);
+  return (await import('./open.ts')).openEventRuntime(service, options, scope, inputSchemas);
 }
 
 /** Adds events to a service made with `defineService`. `implement` takes the same options directly. */

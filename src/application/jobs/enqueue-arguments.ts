@@ -56,10 +56,10 @@ export function jobPayloadColumnsOf(
       `The payload of ${name} does not match its schema: ${describeFieldProblems(encoded.problems)}`,
     );
 
-  const { text: payload, jsonLength } = encoded;
-  if (jsonLength > limits.payloadLengthMax)
+  const { text: payload } = encoded;
+  if (payload.length > limits.payloadLengthMax)
     throw jobApiMisuseError(
-      `The payload of ${name} has ${jsonLength} characters, over ${limits.payloadLengthMax}.`,
+      `The payload of ${name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
     );
 
   const grp = group ? validateJobKey(`The group of ${name}`, group(encoded.value as never)) : '';

@@ -1,5 +1,5 @@
 import type { Host } from '../../foundation/host/index.ts';
-import { encodePayload } from '../../foundation/schema/index.ts';
+import { encodePayload, type Schema } from '../../foundation/schema/index.ts';
 import type { EnqueueOptions, JobTable } from '../../storage/database/index.ts';
 import { RowBatcher } from '../background/index.ts';
 import { enqueueSettingsOf, jobPayloadColumnsOf, validateJobKey } from './enqueue-arguments.ts';
@@ -25,14 +25,21 @@ export class JobEnqueuer implements JobTable {
   readonly #store: JobStore;
   readonly #types: ReadonlyMap<string, JobType>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
+  readonly #inputSchemas: readonly Schema[];
   readonly #batcher: RowBatcher<{ readonly id: string; readonly jobs: readonly NewJob[] }>;
   /** The time part of the latest id. It only grows, so this instance's ids sort in order of creation. */
   #lastStamp = 0;
 
-  constructor(store: JobStore, types: readonly JobType[], host: Pick<Host, 'clock' | 'random'>) {
+  constructor(
+    store: JobStore,
+    types: readonly JobType[],
+    host: Pick<Host, 'clock' | 'random'>,
+    inputSchemas: readonly Schema[] = [],
+  ) {
     this.#store = store;
     this.#types = new Map(types.map((type) => [type.name, type]));
     this.#host = host;
+    this.#inputSchemas = inputSchemas;
     this.#batcher = new RowBatcher(host.clock, (calls) =>
       this.#insert(calls.flatMap(({ jobs }) => jobs)).then(() => new Set()),
     );
@@ -55,7 +62,8 @@ export class JobEnqueuer implements JobTable {
     const jobs: NewJob[] = [];
     const suffix = this.#idSuffix();
     for (const given of payloads) {
-      const { payload, grp } = jobPayloadColumnsOf(type, await encodePayload(type.payload, given));
+      const encoded = await encodePayload(type.payload, given, this.#inputSchemas);
+      const { payload, grp } = jobPayloadColumnsOf(type, encoded);
       jobs.push({ id: this.#idStamp(settings) + suffix, grp, payload, settings });
     }
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { alignedPeriodMs } from '../../foundation/host/index.ts';
+import type { Schema } from '../../foundation/schema/index.ts';
 import { BackgroundPoller, drainWorkOnServiceDrain, IdleBackoff } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { jobEndpoints } from './endpoints.ts';
@@ -18,13 +19,17 @@ export interface JobRuntime {
   close(): Promise<void>;
 }
 
-export async function openJobRuntime(options: AnyJobOptions, scope: ServiceContext): Promise<JobRuntime> {
+export async function openJobRuntime(
+  options: AnyJobOptions,
+  scope: ServiceContext,
+  inputSchemas: readonly Schema[],
+): Promise<JobRuntime> {
   const { database, host } = scope;
   const plans = planQueues(options);
   const store = await JobStore.open(database, scope.name);
 
   const types = plans.flatMap(({ type }) => type ?? []);
-  const enqueuer = new JobEnqueuer(store, types, host);
+  const enqueuer = new JobEnqueuer(store, types, host, inputSchemas);
 
   const schedules = plans.some(({ timing }) => timing !== undefined)
     ? new (await import('./schedules.ts')).ScheduleRunner(plans, store, enqueuer, scope)

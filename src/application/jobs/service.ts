@@ -1,4 +1,5 @@
 import type { Host } from '../../foundation/host/index.ts';
+import type { Schema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import { type JobType, storedJobNameOf } from './job.ts';
@@ -6,9 +7,13 @@ import type { JobRuntime } from './open.ts';
 import { type AnyJobOptions, type JobOptions, planQueues } from './options.ts';
 
 /** @internal Opens the jobs and schedules of a service without a server. Handlers get `scope`. */
-export async function openJobs(options: AnyJobOptions, scope: ServiceContext): Promise<JobRuntime> {
+export async function openJobs(
+  options: AnyJobOptions,
+  scope: ServiceContext,
+  inputSchemas: readonly Schema[] = [],
+): Promise<JobRuntime> {
   // The import is lazy because contract files import this folder too, and must not load the database code.
-  return (await import('./open.ts')).openJobRuntime(options, scope);
+  return (await import('./open.ts')).openJobRuntime(options, scope, inputSchemas);
 }
 
 /** Adds jobs and schedules to a service made with `defineService`. `implement` takes the same options. */

@@ -3,11 +3,11 @@
  * process restarted in between.
  */
 import {
+  checkPassedInput,
   describeFieldProblems,
   encodePassedOutput,
   type FieldProblem,
   type Place,
-  preparePassedInput,
   restoreTransformMarks,
   rootPlaceOf,
   type Schema,
@@ -67,7 +67,7 @@ export async function toStorableActionInput(
   value: unknown,
   marks: TransformMarks | undefined,
 ): Promise<unknown> {
-  const { problems } = await preparePassedInput(schema, value, restoreTransformMarks(value, marks));
+  const { problems } = await checkPassedInput(schema, value, restoreTransformMarks(value, marks));
   if (problems !== undefined) throw invalidInputError(problems);
 
   // The copy has no record of transforms, so the schema parses all of it.

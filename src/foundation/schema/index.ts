@@ -1,7 +1,7 @@
 /**
  * Schemas, and how values travel as JSON: a value arrives as it was sent, or it is refused with the name of
- * the field. Each schema parses what it is handed, once; `legacy` has the deprecated exception. This folder
- * imports nothing at run time, so a browser can load it.
+ * the field. Each schema parses what it is handed, once, and `transform-marks` recognizes its results. This
+ * folder imports nothing at run time, so a browser can load it.
  *
  * Where the receiver validates (the payload of an event or a job), it gets `OutputOf<S>`, dates included:
  *
@@ -27,17 +27,6 @@ export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
 export { type Json, toJson } from './json.ts';
-export { encodePassedOutput, hasRepeatedTransforms, preparePassedInput } from './legacy/passed-values.ts';
-export { itemAsRootPlace, type Place, rootPlaceOf } from './legacy/places.ts';
-export { outputsOfPart } from './legacy/producers.ts';
-export {
-  copyTransformMarks,
-  joinTransformMarks,
-  restoreTransformMarks,
-  type TransformMarks,
-  transformMarksAt,
-} from './legacy/transform-marks.ts';
-export { markAsTransformed } from './legacy/transform-results.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
 export { decodePayload, type EncodedPayload, encodePayload, payloadJsonTextOf } from './payload.ts';
@@ -51,4 +40,19 @@ export {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
+export {
+  checkPassedInput,
+  encodePassedOutput,
+  hasRepeatedTransforms,
+} from './transform-marks/passed-values.ts';
+export { itemAsRootPlace, type Place, rootPlaceOf } from './transform-marks/places.ts';
+export { outputsOfPart } from './transform-marks/producers.ts';
+export {
+  copyTransformMarks,
+  joinTransformMarks,
+  restoreTransformMarks,
+  type TransformMarks,
+  transformMarksAt,
+} from './transform-marks/transform-marks.ts';
+export { markAsTransformed } from './transform-marks/transform-results.ts';
 export { receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';

@@ -1,143 +1,99 @@
+import { hash } from 'node:crypto';
 import * as v from 'valibot';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { decodePayload, encodePayload, markAsTransformed } from './index.ts';
+import { decodePayload, encodePayload, payloadJsonTextOf } from './index.ts';
 
 const toCents = (euros) => euros * 100;
 const price = z.number().max(10_000).transform(toCents);
+const valibotPrice = v.pipe(v.number(), v.maxValue(10_000), v.transform(toCents));
 const Priced = z.object({ id: z.string(), price });
 const Bare = z.object({ id: z.string() });
-const Order = z.union([Priced, Bare]);
-const ValibotOrder = v.union([
-  v.object({ id: v.string(), price: v.pipe(v.number(), v.maxValue(10_000), v.transform(toCents)) }),
-  v.object({ id: v.string() }),
-]);
-const large = { id: 'a', price: 101 };
-
-/** Parses a value as a handler's input, and passes it on as a payload. */
-async function passOn(sender, json, receiver = sender) {
-  const { value } = await sender['~standard'].validate(json);
-  markAsTransformed(sender, value, json);
-  return encodePayload(receiver, value);
-}
-
-it.each([
-  ['a union', Order, large, 'price'],
-  ["valibot's union", ValibotOrder, large, 'price'],
-  ['a union in a list', z.array(Order), [{ id: 'b', price: 5 }, large], '1.price'],
-  ['a catch', z.object({ order: Priced.nullable().catch(null) }), { order: large }, 'order.price'],
-  ["valibot's fallback", v.fallback(ValibotOrder.options[0], { id: '' }), large, 'price'],
-])('refuses a payload from which %s would drop a parsed field', async (_, schema, json, field) => {
-  const { problems } = await passOn(schema, json);
-
-  expect(problems).toEqual([{ field, message: expect.stringContaining('would be missing') }]);
-});
-
 const email = z.string().transform((text) => text.toLowerCase());
-const Contact = z.object({ email });
 const Phone = z.object({ phone: z.string() });
-const PhoneAndEmail = Phone.extend({ email });
-const PhoneOrEmail = z.union([Phone, Contact]);
-const bob = { phone: '1', email: 'Bob' };
-const Tagged = z.union([
-  Priced.extend({ kind: z.literal('paid') }),
-  Bare.extend({ kind: z.literal('free') }),
-]);
+const at = '2030-01-02T03:04:05.000Z';
 
-it.each([
-  ['the first branch', Order, { id: 'a', price: 5 }, Order, { id: 'a', price: 500 }],
-  ['the second branch', Order, { id: 'a' }, Order, { id: 'a' }],
-  ['a narrower schema', Order, large, Bare, { id: 'a' }],
-  ['a schema for cents', Order, large, Bare.extend({ price: z.int() }), { id: 'a', price: 10_100 }],
-  [
-    'a tag that selects the narrower branch',
-    Priced.extend({ kind: z.string() }),
-    { ...large, kind: 'free' },
-    Tagged,
-    { id: 'a', kind: 'free' },
-  ],
-  ['an earlier branch that does not name the field', PhoneAndEmail, bob, PhoneOrEmail, { phone: '1' }],
-  ['the branch that names the field', Contact, { email: 'B' }, PhoneOrEmail, { email: 'b' }],
-  [
-    "valibot's earlier branch",
-    v.object({ id: v.string(), price: ValibotOrder.options[0].entries.price }),
-    large,
-    v.union(ValibotOrder.options.toReversed()),
-    { id: 'a' },
-  ],
-  [
-    'a branch that names the field, but needs another',
-    PhoneAndEmail,
-    bob,
-    z.union([Contact.extend({ name: z.string() }), Phone]),
-    { phone: '1' },
-  ],
-  [
-    'a narrower branch beside a field that is kept',
-    z.object({ price, to: PhoneAndEmail }),
-    { price: 101, to: bob },
-    z.object({ price, to: PhoneOrEmail }),
-    { price: 10_100, to: { phone: '1' } },
-  ],
-  ['a renamed field', Contact, { email: 'A' }, Contact.transform(({ email: to }) => ({ to })), { to: 'a' }],
-  ['a pipe into a narrower schema', Priced, { id: 'a', price: 5 }, Priced.pipe(Bare), { id: 'a' }],
-  ['transformed keys', z.record(z.string(), email), { A: 'B' }, z.record(email, email), { a: 'b' }],
-  [
-    'a field that becomes undefined',
-    Contact,
-    { email: 'A' },
-    z.object({ email: z.string().transform(() => undefined) }),
-    {},
-  ],
-])('delivers a payload with %s', async (_, sender, json, receiver, value) => {
-  const { text } = await passOn(sender, json, receiver);
+describe("a copy of an input, in a payload with that input's transform", () => {
+  async function passOn(input, json, payload = input) {
+    const { value } = await input['~standard'].validate(json);
+    return encodePayload(payload, structuredClone(value), [input]);
+  }
 
-  expect(await decodePayload(receiver, text)).toEqual({ value });
-});
-
-it('refuses to drop a field of a payload that was stored in its transformed form', async () => {
-  const { text } = await passOn(Priced, large);
-  const { value } = await decodePayload(Priced, text);
-
-  expect((await encodePayload(Order, value)).problems).toMatchObject([{ field: 'price' }]);
-});
-
-/** Parses a value as a saga's input, whose arguments are not recorded, and passes it on as a payload. */
-async function passOnFromSaga(sender, json, receiver) {
-  const { value } = await sender['~standard'].validate(json);
-  markAsTransformed(sender, value);
-  return encodePayload(receiver, value);
-}
-
-it.each([
-  ['an earlier branch', PhoneOrEmail],
-  ['a later branch', z.union([Contact.extend({ name: z.string() }), Phone])],
-])("delivers a saga's input to %s that does not name a transformed field", async (_, receiver) => {
-  const { text } = await passOnFromSaga(PhoneAndEmail, bob, receiver);
-
-  expect(await decodePayload(receiver, text)).toEqual({ value: { phone: '1' } });
-});
-
-const ShortContact = z.object({
-  email: z
+  const address = z
     .string()
     .max(3)
-    .transform((name) => `${name.split('@')[0]}@shop`),
+    .transform((name) => `${name.split('@')[0]}@shop`);
+  const password = z.string().transform((text) => hash('sha256', text));
+
+  it.each([
+    ['reject it', Priced, { id: 'a', price: 101 }, 'price'],
+    ['take another branch', z.union([Priced, Bare]), { id: 'a', price: 101 }, 'price'],
+    ['catch it', z.object({ price: price.catch(0) }), { price: 101 }, 'price'],
+    ['drop it', z.union([z.object({ address }), z.object({})]), { address: 'bob' }, 'address'],
+    ['hash it again', z.object({ password }), { password: 'secret' }, 'password'],
+  ])('is refused if the schema would %s', async (_, schema, json, field) => {
+    const { problems } = await passOn(schema, json);
+    expect(problems).toEqual([{ field, message: expect.stringContaining('twice') }]);
+  });
+
+  it.each([
+    ['a text in lower case', email, 'Bob', 'bob'],
+    ['a date', z.iso.datetime().transform((text) => new Date(text)), at, new Date(at)],
+    ['zero', price, 0, 0],
+  ])('arrives if the transform does not change it: %s', async (_, field, sent, arrived) => {
+    const schema = z.object({ field });
+    const { text } = await passOn(schema, { field: sent });
+    expect(await decodePayload(schema, text)).toEqual({ value: { field: arrived } });
+  });
+
+  it('arrives in an earlier branch that does not name the field', async () => {
+    const payload = z.union([Phone, z.object({ email })]);
+    const { value } = await passOn(Phone.extend({ email }), { phone: '1', email: 'Bob' }, payload);
+    expect(value).toEqual({ phone: '1' });
+  });
 });
-const PricedContact = Priced.extend({ email });
 
-it.each([
-  ['that field', ShortContact, { email: 'bob' }, z.object({})],
-  ['another field', PricedContact, { ...large, email: 'Bob' }, Bare.extend({ price: z.int() })],
-])(
-  "refuses to drop a field of a saga's input, if its branch rejects %s",
-  async (_, sender, json, other) => {
-    const { problems } = await passOnFromSaga(sender, json, z.union([sender, other]));
+describe('a stored payload that begins with "transformed"', () => {
+  const stored = (paths, json) => `transformed ${JSON.stringify(paths)}\n${JSON.stringify(json)}`;
+  const large = stored([['price']], { price: 10_100 });
 
-    expect(problems).toEqual([{ field: 'email', message: expect.stringContaining('would be missing') }]);
-  },
-);
+  it.each([
+    ['a transform', z.object({ price }), [['price']], { price: 500 }],
+    ['a limit', z.object({ price }), [['price']], { price: 10_100 }],
+    ['a limit of valibot', v.object({ price: valibotPrice }), [['price']], { price: 10_100 }],
+    ['a type', z.object({ count: z.string().transform(Number) }), [['count']], { count: 7 }],
+    ['items', z.array(z.object({ price: price.optional() })), [['1', 'price']], [{}, { price: 10_100 }]],
+    ['a dropped field', z.union([Priced, Bare]), [['price']], { id: 'a' }],
+    ['a schema without the transform', z.object({ price: z.int() }), [['price']], { price: 500 }],
+  ])('keeps the named fields: %s', async (_, schema, paths, json) => {
+    expect(await decodePayload(schema, stored(paths, json))).toEqual({ value: json });
+  });
 
-it('reads a payload from which 0.7.0 has dropped a field', async () => {
-  expect(await decodePayload(Order, 'transformed [["price"]]\n{"id":"a"}')).toEqual({ value: { id: 'a' } });
+  it('has its other fields parsed, and its dates restored', async () => {
+    const day = z.string().transform((text) => new Date(text));
+    const schema = z.object({ price, tip: price, day, count: z.int().default(3) });
+    const text = stored([['price'], ['day']], { price: 500, tip: 1, day: at });
+
+    expect((await decodePayload(schema, text)).value).toEqual({
+      price: 500,
+      tip: 100,
+      day: new Date(at),
+      count: 3,
+    });
+  });
+
+  it.each([
+    ['another field', z.object({ price, name: z.string() }), 'name'],
+    ['its own limit on the result', z.object({ price: z.number().max(500) }), 'price'],
+    ['a transform that could not run', z.object({ price }).transform((line) => line.price), 'price'],
+  ])("fails for a reader's schema with %s", async (_, reader, field) => {
+    expect((await decodePayload(reader, large)).problems).toMatchObject([{ field }]);
+  });
+
+  it('is shown without that line', () => expect(payloadJsonTextOf(large)).toBe('{"price":10100}'));
+
+  it('cannot be imitated by a value', async () => {
+    const { text } = await encodePayload(z.any(), large);
+    expect((await decodePayload(z.any(), text)).value).toBe(large);
+  });
 });

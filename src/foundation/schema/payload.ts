@@ -1,45 +1,33 @@
 /** The stored text of an event's or a job's payload. */
 import { validateAndEncodeInput, validateEncodedInput } from './input.ts';
-import {
-  keepingFields,
-  parsedFieldsOf,
-  payloadMarkOf,
-  preparePassedPayload,
-  problemsOfDroppedFields,
-  splitPayloadMark,
-} from './legacy/passed-payloads.ts';
-import { hasRepeatedTransforms } from './legacy/passed-values.ts';
-import { markAsTransformed } from './legacy/transform-results.ts';
 import type { FieldProblem, Schema, ValidationResult } from './schema.ts';
+import { keepingFields, splitPayloadMark } from './transform-marks/marked-payloads.ts';
+import { checkPassedPayload, suspectPlacesOf } from './transform-marks/passed-payloads.ts';
+import { markAsTransformed } from './transform-marks/transform-results.ts';
 
 interface StorablePayload {
   /** What the handler will get. */
   readonly value: unknown;
   readonly text: string;
-  /** The characters of the payload's JSON, which its size limit counts. */
-  readonly jsonLength: number;
   readonly problems?: undefined;
 }
 
 export type EncodedPayload = StorablePayload | { readonly problems: readonly FieldProblem[] };
 
-export async function encodePayload(schema: Schema, given: unknown): Promise<EncodedPayload> {
-  const parsedFields = parsedFieldsOf(schema, given);
-  const prepared = hasRepeatedTransforms(schema, given)
-    ? await preparePassedPayload(schema, given)
-    : { value: { handed: given, keptPaths: [] } };
-  if (prepared.problems !== undefined) return prepared;
+/** `inputs` are the schemas of the sender's own inputs, whose transforms must not change the payload. */
+export async function encodePayload(
+  schema: Schema,
+  given: unknown,
+  inputs: readonly Schema[] = [],
+): Promise<EncodedPayload> {
+  const suspects = suspectPlacesOf(schema, given, inputs);
+  const checked =
+    suspects.length > 0 ? await checkPassedPayload(schema, given, suspects) : { value: given };
+  if (checked.problems !== undefined) return checked;
 
-  const { handed, keptPaths } = prepared.value;
-  const reader = keepingFields(schema, keptPaths);
-  const encoded = await validateAndEncodeInput(reader, handed);
+  const encoded = await validateAndEncodeInput(schema, checked.value);
   if (encoded.problems !== undefined) return encoded;
-
-  const problems = await problemsOfDroppedFields(reader, parsedFields, handed, encoded.value);
-  if (problems.length > 0) return { problems };
-
-  const jsonText = JSON.stringify(encoded.json);
-  return { value: encoded.value, text: payloadMarkOf(keptPaths) + jsonText, jsonLength: jsonText.length };
+  return { value: encoded.value, text: JSON.stringify(encoded.json) };
 }
 
 export async function decodePayload(schema: Schema, text: string): Promise<ValidationResult<unknown>> {

@@ -9,7 +9,6 @@ import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
 import type { CalledApi } from '../errors.ts';
-import { withTransformGuards } from '../legacy/transform-guard.ts';
 import { limits } from '../limits.ts';
 import { jsonSchemaOf } from '../openapi/json-schema.ts';
 import { createUrlParameterParser } from '../url.ts';
@@ -22,6 +21,7 @@ import {
 } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
 import type { LossyEncodingCheck } from './request.ts';
+import { withTransformGuards } from './transform-guard.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
 export type Send = (service: string, request: RequestOptions) => Promise<ApiClientResponse>;

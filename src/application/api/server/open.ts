@@ -16,7 +16,7 @@ import {
   operationEndpointOf,
   type UntypedOperationHandler,
 } from './operation.ts';
-import { repeatedTransformWarnings } from './repeated-transforms.ts';
+import { repeatedTransformWarnings, transformingInputsOf } from './repeated-transforms.ts';
 import { openRequestAuthenticator } from './users.ts';
 
 /** The options of `implement`, with their type parameters erased. */
@@ -73,8 +73,9 @@ export async function openTypedService(
       owned(await transactions.prepareCoordinator(scope, options.sagas, { retentionMs }));
     scope.sagas = sagas?.clients;
 
-    const jobs = usesJobs(options) ? owned(await openJobs(options, scope)) : undefined;
-    const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
+    const inputs = transformingInputsOf(api, options);
+    const jobs = usesJobs(options) ? owned(await openJobs(options, scope, inputs)) : undefined;
+    const events = usesEvents(options) ? owned(await openEvents(name, options, scope, inputs)) : undefined;
 
     const addresses = owned(new ClientAddresses(api, context));
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');

@@ -1,4 +1,4 @@
-import { type Schema, sharedTransformOf } from '../../../foundation/schema/index.ts';
+import { type Schema, sharedTransformOf, transformsOf } from '../../../foundation/schema/index.ts';
 import type { TransactionDefinition } from '../../transactions/index.ts';
 import type { Api } from '../contract.ts';
 
@@ -17,6 +17,13 @@ interface Receivers {
 interface MessageType {
   readonly name: string;
   readonly payload: Schema;
+}
+
+/** Returns the input schemas of a service's operations and sagas that have a transform. */
+export function transformingInputsOf(api: Api, { sagas = {} }: Receivers): Schema[] {
+  const inputs = [...inputsOf(api, ''), ...Object.values(sagas).flatMap(withDescendants)];
+  const schemas = new Set(inputs.flatMap(({ schema }) => schema ?? []));
+  return [...schemas].filter((schema) => transformsOf(schema).length > 0);
 }
 
 /** Warns where a handler or a saga that passes on its values could have them transformed twice. */
@@ -74,8 +81,9 @@ function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[]): str
     const field = ['input', ...shared.path].join('.');
     return (
       `The schemas of ${sender.name} and ${receiver.name} share the transform of ${field}. ` +
-      `It can run twice on a value that is passed on: define ${receiver.name} under a new name, ` +
-      'with a schema without the transform. Keep the old one until its waiting work has finished.'
+      `A value that is passed on may be refused, or transformed twice: define ${receiver.name} ` +
+      'under a new name, with a schema without the transform. ' +
+      'Keep the old one until its waiting work has finished.'
     );
   });
 }

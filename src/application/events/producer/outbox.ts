@@ -1,5 +1,5 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { describeFieldProblems, encodePayload } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems, encodePayload, type Schema } from '../../../foundation/schema/index.ts';
 import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/serving/index.ts';
 import { type Outbox, PlatformStatement } from '../../../storage/database/index.ts';
@@ -20,6 +20,7 @@ export function outboxWriter(
   system: keyof typeof elementsOf,
   publishes: readonly EventType[],
   { clock, random }: Pick<Host, 'clock' | 'random'>,
+  inputSchemas: readonly Schema[] = [],
 ): Outbox['add'] {
   const types = new Map(publishes.map((type) => [type.name, type]));
   const insertSql = `INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload, uid)
@@ -40,7 +41,7 @@ export function outboxWriter(
       // failover.
       const prefix = Buffer.from(random.bytes(12)).toString('hex');
       for (const given of payloads.slice(start, start + limits.batchMax)) {
-        const { key, payload } = await encode(type, given);
+        const { key, payload } = await encode(type, given, inputSchemas);
         const hash = (type.key === undefined ? random.u32() : hash32(key)) >>> 1;
         rows.push([key.toWellFormed(), hash, payload, `${prefix}-${rows.length}`]);
       }
@@ -51,18 +52,22 @@ export function outboxWriter(
 }
 
 /** Validates a payload and returns its key and JSON. Fields that the schema does not name are left out. */
-async function encode(type: EventType, given: unknown): Promise<{ key: string; payload: string }> {
-  const encoded = await encodePayload(type.payload, given);
+async function encode(
+  type: EventType,
+  given: unknown,
+  inputSchemas: readonly Schema[],
+): Promise<{ key: string; payload: string }> {
+  const encoded = await encodePayload(type.payload, given, inputSchemas);
   if (encoded.problems !== undefined) {
     throw misuse(
       `The payload of ${type.name} does not match its schema: ${describeFieldProblems(encoded.problems)}`,
     );
   }
 
-  const { value, text: payload, jsonLength } = encoded;
-  if (jsonLength > limits.payloadLengthMax) {
+  const { value, text: payload } = encoded;
+  if (payload.length > limits.payloadLengthMax) {
     throw misuse(
-      `The payload of ${type.name} has ${jsonLength} characters, over ${limits.payloadLengthMax}.`,
+      `The payload of ${type.name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
     );
   }
   if (type.key === undefined) return { key: '', payload };

@@ -1,4 +1,5 @@
 import { alignedPeriodMs } from '../../../foundation/host/index.ts';
+import type { Schema } from '../../../foundation/schema/index.ts';
 import { IdleBackoff } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
@@ -41,13 +42,19 @@ export class EventProducer {
     service: string,
     publishes: readonly EventType[],
     context: ServiceContext,
+    inputSchemas: readonly Schema[] = [],
   ): Promise<EventProducer> {
-    const producer = new EventProducer(service, publishes, context);
+    const producer = new EventProducer(service, publishes, context, inputSchemas);
     await producer.#log.open();
     return producer;
   }
 
-  private constructor(service: string, publishes: readonly EventType[], context: ServiceContext) {
+  private constructor(
+    service: string,
+    publishes: readonly EventType[],
+    context: ServiceContext,
+    inputSchemas: readonly Schema[],
+  ) {
     this.readers = new ConsumerPositionTracker(service, context);
     this.#log = new EventLog(service, context);
     this.#names = publishes.map(({ name }) => name);
@@ -64,7 +71,7 @@ export class EventProducer {
       this.#hasCommitted = true;
       this.#wake?.();
     };
-    const write = outboxWriter(context.database.status().system, publishes, context.host);
+    const write = outboxWriter(context.database.status().system, publishes, context.host, inputSchemas);
     context.database.useOutbox({
       add: (tx, event, payloads) => {
         // The commit of `startTransaction()` is found only by polling, which must not have backed off.

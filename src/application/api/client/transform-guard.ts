@@ -1,18 +1,18 @@
 /**
- * Keeps the values of a call from passing through a transform twice, for programs written for 0.5.0. The
+ * Refuses the input of a call that would pass through a transform twice, and marks what a call returns. The
  * browser's client lacks this, because it has no parsed values to pass on.
  */
 import {
+  checkPassedInput,
   hasRepeatedTransforms,
   markAsTransformed,
-  preparePassedInput,
   receivedErrorSchemas,
   type Schema,
   transformsOf,
 } from '../../../foundation/schema/index.ts';
-import { invalidInputOf } from '../client/request.ts';
 import { type Api, failureDataSchemaOf, type Operation } from '../contract.ts';
 import { ApiError } from '../errors.ts';
+import { invalidInputOf } from './request.ts';
 
 type Call = (input: unknown, options?: unknown) => Promise<unknown>;
 type Method = Call & { readonly result: Call; readonly response: Call };
@@ -76,9 +76,9 @@ function guardStream({ input, stream }: Operation, method: StreamMethod): Stream
 }
 
 async function inputToSend(schema: Schema | undefined, given: unknown): Promise<unknown> {
-  const prepared = await preparePassedInput(schema, given);
-  if (prepared.problems === undefined) return prepared.value;
-  throw invalidInputOf(prepared.problems);
+  const checked = await checkPassedInput(schema, given);
+  if (checked.problems === undefined) return checked.value;
+  throw invalidInputOf(checked.problems);
 }
 
 function markFailureData(error: unknown): void {

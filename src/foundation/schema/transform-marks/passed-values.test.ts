@@ -1,17 +1,16 @@
-import { hash, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { z as zod3 } from 'zod/v3';
 import {
+  checkPassedInput,
   decodePayload,
   encodeOutput,
   encodePassedOutput,
   encodePayload,
   markAsTransformed,
-  payloadJsonTextOf,
-  preparePassedInput,
   restoreTransformMarks,
   rootPlaceOf,
   transformMarksAt,
@@ -96,24 +95,19 @@ describe.each([
   ['a record of zod 3', zod3.record(zod3.string().or(Zod3Cents.pipe(zod3.any()))), (a) => ({ a })],
   ['a preprocessor of zod 3', zod3.tuple([zod3.preprocess(toCents, zod3.number())]), (price) => [price]],
 ])('a transform in %s', (_, schema, valueWith) => {
-  it('takes effect once on a parsed value that is sent on or returned', async () => {
+  it('takes effect once on a parsed value that is returned, and refuses it in a call', async () => {
     const input = await parse(schema, valueWith(2));
-    const sent = await preparePassedInput(schema, input);
 
-    expect(await parse(schema, sent.value)).toEqual(valueWith(200));
     expect(await encodePassedOutput(schema, input)).toEqual({ value: valueWith(200) });
+    expect((await checkPassedInput(schema, input)).problems[0].message).toContain('twice');
   });
 
-  it('takes effect once on a value that is stored as a payload, and from there as another', async () => {
-    let value = await parse(schema, valueWith(2));
+  it("refuses a parsed value as a payload, and a copy if the transform is an input's", async () => {
+    const input = await parse(schema, valueWith(2));
 
-    for (const _ of ['event', 'job']) {
-      const { text } = await encodePayload(schema, value);
-      expect(JSON.parse(payloadJsonTextOf(text))).toEqual(valueWith(200));
-
-      value = (await decodePayload(schema, text)).value;
-      expect(value).toEqual(valueWith(200));
-    }
+    expect((await encodePayload(schema, input)).problems[0].message).toContain('twice');
+    expect((await encodePayload(schema, valueWith(200), [schema])).problems[0].message).toContain('twice');
+    expect((await encodePayload(schema, valueWith(2))).value).toEqual(valueWith(200));
   });
 
   it('keeps a received or stored value in an output, and refuses to send it on', async () => {
@@ -121,70 +115,8 @@ describe.each([
 
     for (const each of [value, stored(value)]) {
       expect(await encodePassedOutput(schema, each)).toEqual({ value: valueWith(200) });
-      expect((await preparePassedInput(schema, each)).problems[0].message).toContain('twice');
+      expect((await checkPassedInput(schema, each)).problems[0].message).toContain('twice');
     }
-  });
-});
-
-describe('a payload with a field that is already parsed', () => {
-  const Limited = z.number().max(10_000).transform(toCents);
-  const ValibotLimited = v.pipe(v.number(), v.maxValue(10_000), v.transform(toCents));
-  const passOn = async (schema, json) => encodePayload(schema, await parse(schema, json));
-  const at = '2030-01-02T03:04:05.000Z';
-
-  it.each([
-    ['a limit', z.object({ price: Limited }), { price: 101 }],
-    ['a type', z.object({ count: z.string().transform(Number) }), { count: '7' }],
-    ['a list', z.object({ tags: z.string().transform((text) => text.split(',')) }), { tags: 'a,b' }],
-    [
-      'dates and defaults',
-      z.object({ price: Limited, at: z.date(), n: z.int().default(3) }),
-      { price: 101, at },
-    ],
-    ['items', z.array(z.object({ price: Limited.optional() })), [{ price: 99 }, {}, { price: 101 }]],
-    ['a record', z.record(z.string(), Limited), { a: 1, b: 101 }],
-    ['valibot', v.object({ price: ValibotLimited, at: v.date() }), { price: 101, at }],
-  ])(
-    'arrives as it was passed, although the checks before its transform reject it: %s',
-    async (_, schema, json) => {
-      const { text } = await passOn(schema, json);
-
-      expect(await decodePayload(schema, text)).toEqual({ value: await parse(schema, json) });
-    },
-  );
-
-  it.each([
-    ['a Date', (number) => new Date(number)],
-    ['a Set', (number) => new Set([number])],
-    ['a bigint', (number) => BigInt(number) * 100n],
-    ['NaN', () => Number.NaN],
-  ])('is refused if the field is %s, which JSON would change', async (_, transform) => {
-    const { problems } = await passOn(z.object({ field: z.number().transform(transform) }), { field: 1 });
-
-    expect(problems).toMatchObject([{ field: 'field' }]);
-  });
-
-  it('stores no undeclared field of an object that the library gives up on', async () => {
-    const Line = v.object({ price: ValibotLimited });
-    const Order = v.intersect([v.object({ line: Line }), v.object({ id: v.number() })]);
-    const order = { line: await parse(Line, { price: 101 }), id: 1, password: 'secret' };
-
-    expect(await encodePayload(Order, order)).toMatchObject({ problems: [{ field: 'line.price' }] });
-    expect(await encodePayload(v.array(Order), [order])).toHaveProperty('problems.length', 1);
-  });
-
-  it.each([
-    ['another field', z.object({ price: Limited, name: z.string() }), 'name'],
-    ['its own limit on the result', z.object({ price: z.number().max(500) }), 'price'],
-    [
-      'a transform that could not run',
-      z.object({ price: Limited }).transform(({ price }) => price),
-      'price',
-    ],
-  ])("still fails for a reader's schema with %s", async (_, reader, field) => {
-    const { text } = await passOn(z.object({ price: Limited }), { price: 101 });
-
-    expect((await decodePayload(reader, text)).problems).toMatchObject([{ field }]);
   });
 });
 
@@ -195,18 +127,12 @@ it('recognizes the transform of a wrapped schema as a whole', async () => {
   const input = await parse(Whole, { price: 2 });
 
   expect(await encodePassedOutput(Whole, input)).toEqual({ value: { price: 200 } });
-  expect((await preparePassedInput(Whole, input)).problems[0].message).toContain('twice');
+  expect((await checkPassedInput(Whole, input)).problems[0].message).toContain('twice');
 });
 
 it('finds no transform in a schema of zod 3 that has none', () => {
   const Plain = zod3.object({ id: zod3.string().trim().refine(Boolean), tags: zod3.enum(['a']).array() });
   expect(transformsOf(Plain)).toEqual([]);
-});
-
-it('sends a default as the absence that has produced it', async () => {
-  const Tips = z.object({ price: Cents, usual: Cents.default(7), least: Cents.prefault(1) });
-  const sent = await preparePassedInput(Tips, await parse(Tips, { price: 2 }));
-  expect(await parse(Tips, sent.value)).toEqual({ price: 200, usual: 7, least: 100 });
 });
 
 it('recognizes the items of a list that was sorted in place', async () => {
@@ -259,17 +185,6 @@ describe('a receiver that removes a field of a transformed object', () => {
   });
 });
 
-it("never sends another request's argument for an object that requests share", async () => {
-  const plan = { name: 'pro' };
-  const Licence = z.object({ plan: z.string().transform(() => plan) });
-  const first = await parse(Licence, { plan: 'key of a' });
-  await parse(Licence, { plan: 'key of b' });
-
-  expect((await preparePassedInput(Licence, first)).value).toEqual({ plan: 'key of a' });
-  expect((await preparePassedInput(Licence, { plan })).value).toEqual({ plan });
-  expect(payloadJsonTextOf((await encodePayload(Licence, first)).text)).toBe('{"plan":{"name":"pro"}}');
-});
-
 it('recognizes a raw transform within a process, and stores no mark that others would share', async () => {
   const price = v.pipe(
     v.number(),
@@ -304,8 +219,8 @@ it.each([
 });
 
 it('reads a value before its sender can reuse it', async () => {
-  const Page = z.object({ page: z.int(), price: Cents });
-  const input = await parse(Page, { page: 0, price: 2 });
+  const Page = z.object({ page: z.int(), price: z.number().transform(Math.round) });
+  const input = await parse(Page, { page: 0, price: 2.4 });
   const sent = [1, 2].map((page) => encodePayload(Page, Object.assign(input, { page })));
   expect((await Promise.all(sent)).map(({ value }) => value.page)).toEqual([1, 2]);
 });
@@ -320,59 +235,14 @@ it('keeps the marks of a long list with gaps short', async () => {
   expect(transformMarksAt(rootPlaceOf(prices))).toEqual({ each: { own: [expect.any(Number)] } });
 });
 
-describe("a handler's input in a payload", () => {
-  async function store(field, sent) {
-    const schema = z.object({ field });
-    const input = await parse(schema, { field: sent });
-    return { schema, input, ...(await encodePayload(schema, input)) };
-  }
-
-  it.each([
-    ['a hash', z.string().transform((text) => hash('sha256', text)), 'secret'],
-    ['a salted hash', z.string().transform((text) => hash('sha256', text + randomUUID())), 'secret'],
-    ['a shortened text', z.string().transform((text) => text.slice(-2)), 'secret'],
-    ['a date', z.string().transform((text) => new Date(text)), '2030/01/02'],
-    ['a moved date', z.coerce.date().transform((at) => new Date(+at + 86_400_000)), '2030-01-02'],
-    ['a sorted list', z.array(Cents).transform((all) => all.toSorted()), [3.5, 2.5]],
-  ])('is stored and read as it was handed over: %s', async (_, field, sent) => {
-    const { schema, input, text } = await store(field, sent);
-
-    expect(text).not.toContain(String(sent));
-    expect((await decodePayload(schema, text)).value).toStrictEqual(input);
-  });
-
-  it.each([
-    ['an instance that parsing would change', z.string().transform((url) => new URL(`${url}/a`)), 'a://b'],
-  ])('is refused if the transform has produced %s', async (_, field, sent) => {
-    expect((await store(field, sent)).problems).toEqual([expect.objectContaining({ field: 'field' })]);
-  });
-
-  it('has a mark that no value can imitate, and that an earlier release cannot read', async () => {
-    const { text } = await store(Cents, 2);
-    expect(() => JSON.parse(text)).toThrow();
-
-    const imitation = await encodePayload(z.any(), text);
-    expect((await decodePayload(z.any(), imitation.text)).value).toBe(text);
-  });
-
-  it("is read by a consumer's schema without the transform, or without the field", async () => {
-    const { text } = await store(Cents, 2);
-    expect((await decodePayload(z.object({ field: z.int() }), text)).value).toEqual({ field: 200 });
-    expect((await decodePayload(z.object({}), text)).value).toEqual({});
-  });
-
-  it('is refused by a call with the same transform, because its argument was not stored', async () => {
-    const { schema, text } = await store(Cents, 2);
-    const { value } = await decodePayload(schema, text);
-    expect((await preparePassedInput(schema, value)).problems[0].message).toContain('twice');
-  });
-});
-
 describe('a call whose transform yields another result each time', () => {
-  it('sends that result, beside the argument of another transform', async () => {
+  it('sends that result, and still refuses the result of another transform', async () => {
     const Input = Line.extend({ id: z.string().transform(() => randomUUID()) });
-    const input = await parse(Input, { price: 2, id: '' });
-    expect((await preparePassedInput(Input, input)).value).toEqual({ price: 2, id: input.id });
+    const free = await parse(Input, { price: 0, id: '' });
+    const priced = await parse(Input, { price: 2, id: '' });
+
+    expect((await checkPassedInput(Input, free)).value).toEqual({ price: 0, id: free.id });
+    expect((await checkPassedInput(Input, priced)).problems).toMatchObject([{ field: 'price' }]);
   });
 
   it('sends a time that has passed', async () => {
@@ -381,12 +251,12 @@ describe('a call whose transform yields another result each time', () => {
     const input = await parse(Input, {});
 
     now = 2;
-    expect((await preparePassedInput(Input, input)).value).toEqual({ at: 1 });
+    expect((await checkPassedInput(Input, input)).value).toEqual({ at: 1 });
   });
 
   it('sends a stored result', async () => {
     const Input = z.object({}).transform(() => ({ id: randomUUID() }));
     const value = stored(await received(Input, {}));
-    expect(await preparePassedInput(Input, value)).toEqual({ value });
+    expect(await checkPassedInput(Input, value)).toEqual({ value });
   });
 });

@@ -8,26 +8,20 @@ import { transformPlacesOf } from './transform-places.ts';
 
 export type Paths = readonly (readonly string[])[];
 
-export const pathKeyOf = (path: readonly PropertyKey[]): string => JSON.stringify(path.map(String));
-
-interface ParseAroundFields {
-  /** The schema's output. Its kept fields are not meaningful. */
-  readonly output: unknown;
-  /** The keys of the kept fields that the schema would have rejected. */
-  readonly rejectedKeys: ReadonlySet<string>;
-}
+const pathKeyOf = (path: readonly PropertyKey[]): string => JSON.stringify(path.map(String));
 
 /**
  * The checks before a transform are meant for its argument, so their issues do not count for a kept field,
- * which is its result. A field that this schema does not transform is checked as usual.
+ * which is its result. A field that this schema does not transform is checked as usual. The kept fields
+ * of the returned output are not meaningful.
  */
 export async function parseAroundFields(
   schema: Schema,
   json: unknown,
   keptPaths: Paths,
-): Promise<ValidationResult<ParseAroundFields>> {
+): Promise<ValidationResult<unknown>> {
   const { input, result } = await validateWithDates(schema, copyOfPlainData(json));
-  if (result.issues === undefined) return { value: { output: result.value, rejectedKeys: new Set() } };
+  if (result.issues === undefined) return { value: result.value };
 
   // After an issue, a library skips the transforms around that field, so such a field cannot be excused.
   const keptKeys = new Set(keptPaths.map(pathKeyOf));
@@ -47,7 +41,7 @@ export async function parseAroundFields(
   ) {
     return { problems: fieldProblemsOf(result.issues) };
   }
-  return { value: { output: partial.value, rejectedKeys: new Set(result.issues.map(keyOf)) } };
+  return { value: partial.value };
 }
 
 /** A library that gives up on an object returns that same object, with the fields that it would drop. */

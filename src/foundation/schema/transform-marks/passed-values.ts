@@ -31,18 +31,17 @@ export function passedPlacesOf(schema: Schema | undefined, root: Place): PassedP
   });
 }
 
-export const isRepeated = ({ repeated }: PassedPlace): boolean => repeated.length > 0;
+const isRepeated = ({ repeated }: PassedPlace): boolean => repeated.length > 0;
 
-/** Whether a value needs to be prepared for the schema. Callers avoid the `await` otherwise. */
+/** Whether a value needs to be checked for the schema. Callers avoid the `await` otherwise. */
 export const hasRepeatedTransforms = (schema: Schema | undefined, given: unknown): boolean =>
   passedPlacesOf(schema, rootPlaceOf(given)).some(isRepeated);
 
 /**
- * Prepares the input of a call. Where parsing would change a transform's result, the transform's argument
- * takes its place, and the value is refused if that is unknown. The result of a transform that yields
- * another one each time is sent as it is.
+ * Checks the input of a call, and returns a copy to send. It is refused if parsing would change a transform's
+ * result. The result of a transform that yields another one each time, such as a request id, is sent.
  */
-export async function preparePassedInput(
+export async function checkPassedInput(
   schema: Schema | undefined,
   passed: unknown,
   root = rootPlaceOf(passed),
@@ -51,12 +50,11 @@ export async function preparePassedInput(
   if (schema === undefined || results.length === 0) return { value: passed };
 
   const given = copyOfPlainData(passed);
-  const repetition = await repetitionOf(results, schema, given);
-  if (repetition.changed.length === 0) return { value: repetition.input };
+  const changed = await changedResultsOf(results, given, await parseCopy(schema, given));
+  if (changed.length === 0) return { value: given };
 
-  const reproducible = await reproducibleResultsOf(results, schema, given);
-  const { input, changed } = await repetitionOf(reproducible, schema, given);
-  return changed[0] === undefined ? { value: input } : refusalOf(changed[0]);
+  const [refused] = await reproducibleResultsOf(changed, schema, given);
+  return refused === undefined ? { value: given } : refusalOf(refused);
 }
 
 /** Leaves out the results of transforms that yield different values for one argument. */
@@ -143,7 +141,7 @@ export async function parseCopy(schema: Schema, value: unknown): Promise<Parsed>
   return parsed?.problems === undefined ? parsed : undefined;
 }
 
-export const yieldsResults = (results: readonly PassedPlace[], given: unknown, parsed: Parsed): boolean =>
+const yieldsResults = (results: readonly PassedPlace[], given: unknown, parsed: Parsed): boolean =>
   parsed !== undefined &&
   results.every(
     ({ place }) => !firstDifferingField(valueAt(given, place), valueAt(parsed.value, place), false),
@@ -167,7 +165,7 @@ export async function changedResultsOf(
 }
 
 /** Values are compared as JSON, because a stored or received result has lost its class. */
-const isSameJson = (a: unknown, b: unknown): boolean =>
+export const isSameJson = (a: unknown, b: unknown): boolean =>
   firstDifferingField(toJson(a, true).json, toJson(b, true).json, false) === undefined;
 
 /** Returns undefined if a transform cannot take the value as it is, as when its schema coerces it first. */
@@ -186,7 +184,7 @@ async function changesValue(
 }
 
 /** Returns a test of whether a place is one of these, lies within one, or contains one. */
-export function overlapWith(others: readonly TransformPlace[]): (place: Place) => boolean {
+function overlapWith(others: readonly TransformPlace[]): (place: Place) => boolean {
   const outwardFrom = (place: Place | undefined): Place[] =>
     place ? [place, ...outwardFrom(place.parent)] : [];
   const own = new Set(others.map(({ place }) => place));
@@ -194,7 +192,7 @@ export function overlapWith(others: readonly TransformPlace[]): (place: Place) =
   return (place) => containing.has(place) || outwardFrom(place).some((each) => own.has(each));
 }
 
-export function hasFieldsBeyond(json: unknown, other: unknown): boolean {
+function hasFieldsBeyond(json: unknown, other: unknown): boolean {
   if (!isObject(json)) return false;
   if (!isObject(other)) return true;
   return Object.keys(json).some(
@@ -205,6 +203,6 @@ export function hasFieldsBeyond(json: unknown, other: unknown): boolean {
 const repeatedMessage =
   "would pass through the same transform twice: leave it out of the receiver's schema";
 
-export const refusalOf = ({ place }: PassedPlace): ValidationResult<never> => ({
+const refusalOf = ({ place }: PassedPlace): ValidationResult<never> => ({
   problems: [fieldProblemAt(pathOf(place), repeatedMessage)],
 });
