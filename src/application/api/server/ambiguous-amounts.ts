@@ -51,13 +51,13 @@ function ambiguousTextAt(schema: JsonSchema, root: JsonSchema): string | undefin
   return takesNumber && !getsText ? preprocessing.ambiguousText : undefined;
 }
 
+const isJsonSchema = (value: unknown): value is JsonSchema => typeof value === 'object' && value !== null;
+
 /** Lists the fields and items of a schema. `*` stands for any item, and for any value of a record. */
 function innerSchemasOf(schema: JsonSchema, root: JsonSchema): (readonly [string, JsonSchema])[] {
   return schemaAlternativesOf(schema, root).flatMap((choice) => {
     const { properties = {}, prefixItems = [], items, additionalProperties } = choice;
-    const unnamed = [...prefixItems, items, additionalProperties].filter(
-      (each) => typeof each === 'object',
-    );
+    const unnamed = [...prefixItems, items, additionalProperties].filter(isJsonSchema);
     return [...Object.entries(properties), ...unnamed.map((each) => ['*', each] as const)];
   });
 }
