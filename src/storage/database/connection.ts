@@ -8,9 +8,11 @@ import type {
   TransactionSession,
 } from './engine.ts';
 import { isTransientFailure } from './errors.ts';
-import { classifyStatement, type StatementClassification } from './operation.ts';
+import { changesSchema, classifyStatement, type StatementClassification } from './operation.ts';
+import { withoutSessionChanges } from './postgres/session-changes.ts';
 import { supersededAttemptError, throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { type DatabaseClockAndRandom, withRetries } from './retry.ts';
+import type { TimeComparisonGuard } from './sqlite/time-comparisons.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
 import type { ColumnMetadataCache } from './values/catalog.ts';
 import type { SqlPortabilityChecker } from './values/differences.ts';
@@ -18,7 +20,7 @@ import { bindParameters } from './values/parameters.ts';
 import { convertComputedColumns } from './values/results.ts';
 import type { WarnOnce } from './warnings.ts';
 
-export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'> {
+export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind' | 'writingSql'> {
   readonly engine: DatabaseEngine;
   readonly host: DatabaseClockAndRandom;
   readonly telemetry: DatabaseTelemetry;
@@ -31,6 +33,12 @@ export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'>
   readonly skipsCatalog?: boolean | undefined;
   /** Warns of differences from PostgreSQL. Set only on SQLite. */
   readonly differences: SqlPortabilityChecker | undefined;
+  /** Set only on SQLite. */
+  readonly timeComparisons: TimeComparisonGuard | undefined;
+  /** Sees each statement before it is sent, and throws to refuse it. */
+  readonly checkStatement?: ((sql: string) => void) | undefined;
+  /** Whether the engine is one session, which no other caller gets afterwards. */
+  readonly ownsSession?: boolean | undefined;
   readonly warn: WarnOnce;
   /** If set, only reads are accepted, and they may go to replicas. */
   readonly stalenessMsMax?: number | undefined;
@@ -84,11 +92,16 @@ export class KyselyConnection implements DatabaseConnection {
   }
 
   async begin(settings: Omit<BeginTransactionOptions, 'kind'>): Promise<void> {
-    const { engine, kind, catalog, skipsCatalog } = this.#options;
+    const { engine, kind, writingSql, catalog, skipsCatalog } = this.#options;
     // PostgreSQL's name for snapshot isolation.
     const isolationLevel =
       settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
-    const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
+    const session = await engine.begin({
+      ...settings,
+      ...(isolationLevel && { isolationLevel }),
+      kind,
+      writingSql,
+    });
     this.#session = session;
     this.#isRetried = settings.isRetried === true;
     if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
@@ -124,12 +137,13 @@ export class KyselyConnection implements DatabaseConnection {
   async #inTransaction(
     session: TransactionSession,
     statement: SqlStatement,
-    { name }: StatementClassification,
+    operation: StatementClassification,
   ): Promise<StatementResult> {
+    const { name } = operation;
     // A rollback to a savepoint makes the transaction usable again.
     if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
     try {
-      const result = await this.#send(statement, (bound) => session.query(bound));
+      const result = await this.#send(statement, operation, (bound) => session.query(bound));
       if (changesSchema(name) && !this.#options.skipsCatalog) {
         this.#tablesBefore ??= this.#options.catalog.tables;
         // All handlers share the column catalog, so it must not depend on one handler's `search_path`.
@@ -145,16 +159,14 @@ export class KyselyConnection implements DatabaseConnection {
     }
   }
 
-  async #standalone(
-    statement: SqlStatement,
-    { name, kind }: StatementClassification,
-  ): Promise<StatementResult> {
+  async #standalone(statement: SqlStatement, operation: StatementClassification): Promise<StatementResult> {
+    const { name, kind } = operation;
     const { engine, telemetry, stalenessMsMax } = this.#options;
     if (this.#options.kind === 'migration lock') {
-      return this.#send(statement, (bound) => engine.run(bound, 'migration'));
+      return this.#send(statement, operation, (bound) => engine.run(bound, 'migration'));
     }
     if (kind === 'read') {
-      const result = await this.#send(statement, (bound) => engine.read(bound, stalenessMsMax));
+      const result = await this.#send(statement, operation, (bound) => engine.read(bound, stalenessMsMax));
       telemetry.countRead(result.server);
       return result;
     }
@@ -164,7 +176,7 @@ export class KyselyConnection implements DatabaseConnection {
     }
     if (kind === 'other') {
       if (this.#hasHandlerStatement) throwIfAttemptSuperseded();
-      const result = await this.#send(statement, (bound) => engine.run(bound));
+      const result = await this.#send(statement, operation, (bound) => engine.run(bound));
       // The statement has taken effect, so a failure to read the catalog must not be reported as its own.
       if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});
       return result;
@@ -178,7 +190,7 @@ export class KyselyConnection implements DatabaseConnection {
       isUrgent,
       isStatement: true,
     });
-    const result = await this.#send(statement, (bound) => session.query(bound)).catch(
+    const result = await this.#send(statement, operation, (bound) => session.query(bound)).catch(
       async (error: unknown) => {
         await session.rollback();
         throw error;
@@ -197,10 +209,22 @@ export class KyselyConnection implements DatabaseConnection {
   /** Converts the values of a statement in both directions. */
   async #send(
     statement: SqlStatement,
+    operation: StatementClassification,
     send: (bound: SqlStatement) => Promise<StatementResult>,
   ): Promise<StatementResult> {
-    const { engine, catalog, differences } = this.#options;
-    const bound = bindParameters(statement, engine.system, catalog.bindsFloats);
+    const { engine, catalog, differences, timeComparisons, checkStatement } = this.#options;
+    const bound = bindParameters(
+      this.#withoutSessionChanges(statement, operation),
+      engine.system,
+      catalog.bindsFloats,
+    );
+
+    if (statement.bookkeeping === undefined) {
+      checkStatement?.(statement.sql);
+      const checking = timeComparisons?.check(bound, send);
+      if (checking !== undefined) await checking;
+      if (operation.kind !== 'read') timeComparisons?.noteWrite(bound);
+    }
     if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });
 
     const { bookkeeping } = statement;
@@ -209,13 +233,18 @@ export class KyselyConnection implements DatabaseConnection {
     differences?.check(statement, result);
     return result;
   }
+
+  #withoutSessionChanges(statement: SqlStatement, operation: StatementClassification): SqlStatement {
+    const { engine, kind, ownsSession } = this.#options;
+    // Outside a transaction, each statement of a migration has a connection of its own.
+    const isShared = engine.system === 'postgresql' && !ownsSession && kind !== 'migration lock';
+    return isShared ? withoutSessionChanges(statement, operation, this.#session !== undefined) : statement;
+  }
 }
 
 const commit = [
   { name: 'COMMIT', kind: 'write' },
   { sql: 'COMMIT', parameters: [] },
 ] as const;
-
-const changesSchema = (name: string): boolean => name === 'CREATE' || name === 'ALTER' || name === 'DROP';
 
 const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

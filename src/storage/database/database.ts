@@ -187,7 +187,8 @@ export class Database<Tables> extends Kysely<Tables> {
 
       const reserved = await withRetries(host, reserve, telemetry.countRetry);
       try {
-        const database = new Database<Tables>({ ...this.#options, engine: reserved }, this.#plugins);
+        const options = { ...this.#options, engine: reserved, ownsSession: true };
+        const database = new Database<Tables>(options, this.#plugins);
         Object.assign(database.#parts, this.#parts);
         return await work(database);
       } finally {

@@ -16,6 +16,7 @@ import {
 } from 'kysely';
 import { type ConnectionOptions, KyselyConnection } from './connection.ts';
 import { quoteIdentifier } from './sql-text.ts';
+import { refuseImplicitJsonRenaming } from './values/camel-case.ts';
 import { queryCompilers } from './values/compiler.ts';
 
 /** What a Kysely instance or transaction is built from. */
@@ -32,6 +33,8 @@ export function kyselyPropsOf(
   options: ConnectionOptions,
   plugins: KyselyPlugin[] = [],
 ): KyselyInstanceProps {
+  for (const plugin of plugins) refuseImplicitJsonRenaming(plugin);
+
   const { system } = options.engine;
   const connect = (): KyselyConnection => new KyselyConnection(options);
   const driver = driverOf(connect);
@@ -74,6 +77,11 @@ class Executor extends DefaultQueryExecutor {
 
   override withConnectionProvider(provider: ConnectionProvider): Executor {
     return new Executor(this.#compiler, this.adapter, provider, this.plugins);
+  }
+
+  override withPlugin(plugin: KyselyPlugin): DefaultQueryExecutor {
+    refuseImplicitJsonRenaming(plugin);
+    return super.withPlugin(plugin);
   }
 
   override withoutPlugins(): Executor {

@@ -22,6 +22,8 @@ export const limits = {
   /** How long a migration waits for a lock on PostgreSQL, and the mean pause before it tries again. */
   migrationLockMs: 250,
   migrationPauseMs: 1_000,
+  /** After this long, SQLite looks again for times that another process has stored in Holdfast's format. */
+  timeComparisonRecheckMs: 1_000,
   /** The maximum number of distinct warnings that a database reports. */
   warningsMax: 200,
   /** Characters of a statement that a span, an error or a warning records. */

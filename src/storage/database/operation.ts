@@ -31,3 +31,6 @@ export function classifyStatement(sql: string): StatementClassification {
   }
   return operations.get(keyword) ?? { name: 'OTHER', kind: 'other' };
 }
+
+export const changesSchema = (name: string): boolean =>
+  name === 'CREATE' || name === 'ALTER' || name === 'DROP';

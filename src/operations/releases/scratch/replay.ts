@@ -82,7 +82,7 @@ class Replayer {
 
   async #migrate(migrations: readonly DeclaredMigration[], isPending: boolean): Promise<Catalog> {
     for (const { statements = [] } of migrations) {
-      for (const sql of statements.flatMap(splitSqlStatements)) {
+      for (const sql of statements.flatMap((each) => splitSqlStatements(each))) {
         const hasRun = await this.#run(sql, isPending);
         if (hasRun && isPending) await this.#examine(sql);
       }

@@ -4,9 +4,10 @@
  */
 export type { DatabaseEngine, TransactionSession } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
+export { nestedCommentRefusalOf } from '../migrations/comments.ts';
 export { migrationStepsOf } from '../migrations/list.ts';
 export { readMigrationFile } from '../migrations/reading.ts';
-export { splitSqlStatements } from '../migrations/script.ts';
+export { splitSqlStatements } from '../migrations/statements.ts';
 export { databaseEngineFactory, openDatabaseOnEngine } from '../open.ts';
 export {
   mapSqlSegments,

@@ -1,5 +1,6 @@
-/** Finds the comments of a migration file that could mark a section. */
+/** Finds the comments of a migration file that could mark a section, or hide a statement. */
 import { mapSqlSegments } from '../sql-text.ts';
+import { statementSpansOf } from './statements.ts';
 
 /** A one-line comment that has the line to itself, outside any string, quoted body or parentheses. */
 export interface CommentLine {
@@ -38,4 +39,33 @@ export function commentLinesOf(script: string): CommentLine[] {
 
   mapSqlSegments(script, onCode, onQuoted);
   return comments;
+}
+
+/** Returns each line of what stands between the statements of a script. */
+export function linesBetweenStatementsOf(script: string): Pick<CommentLine, 'written' | 'index'>[] {
+  const spans = statementSpansOf(script);
+  return spans.slice(0, -1).flatMap(({ end }, index) => {
+    const lines = script.slice(end, spans[index + 1]?.start).split('\n');
+    return lines.map((line) => ({ written: line.replace(/^[\s;]+/, '').trimEnd(), index: end }));
+  });
+}
+
+/**
+ * PostgreSQL nests block comments, but a file is split as on SQLite, where the first closing mark ends one.
+ * `script` is the part of the file's `text` that runs.
+ */
+export function nestedCommentRefusalOf(script: string, text: string): string | undefined {
+  const nesting: string[] = [];
+  mapSqlSegments(script, String, (part) => {
+    if (part.startsWith('/*') && part.includes('/*', 2)) nesting.push(part);
+    return '';
+  });
+  const [comment] = nesting;
+  if (comment === undefined) return undefined;
+
+  const line = text.slice(0, text.indexOf(comment) + comment.indexOf('/*', 2)).split('\n').length;
+  return (
+    `has "/*" inside a block comment on line ${line}, where PostgreSQL begins a second comment: ` +
+    'comment those lines out with "--"'
+  );
 }

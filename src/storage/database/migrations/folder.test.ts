@@ -35,6 +35,10 @@ test('splits a file only between its statements', () => {
   const statements = [
     `CREATE TABLE \`a;b\` ("c;" TEXT DEFAULT ';', /* ; */ "end" INT)`,
     'CREATE TRIGGER t AFTER INSERT ON a BEGIN UPDATE a SET n = CASE WHEN new.end THEN 1 END; SELECT 1; END',
+    'CREATE TRIGGER e AFTER UPDATE OF begin ON a BEGIN UPDATE a SET end = 1; SELECT begin, end; END',
+    'CREATE TRIGGER b AFTER INSERT ON a WHEN begin > 0 BEGIN SELECT begin FROM a; /* end; */ END',
+    'CREATE FUNCTION g(begin int) RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; END',
+    'CREATE PROCEDURE p() BEGIN ATOMIC END',
     'CREATE FUNCTION f() RETURNS trigger AS $x$ BEGIN RETURN NEW; END; $x$ LANGUAGE plpgsql',
     'CREATE TRIGGER u BEFORE UPDATE ON a FOR EACH ROW EXECUTE FUNCTION f()',
     'CREATE RULE r AS ON INSERT TO a DO (SELECT 1; SELECT 2)',
@@ -131,7 +135,7 @@ test.each([
 test.each([
   ['1.do.a.sql 2.do.count_down.sql', '1.undo.b.sql 2.undo.sql'],
   ['1_sign_up.sql 2_thumbs_down.sql 3_undo.sql', ''],
-  ['2_b.sql 4_d.sql', '2_b.rollback.sql 4_d_down.sql rollback.sql'],
+  ['2_b.sql 4_d.sql', '2_b.rollback.sql 4_d.down.sql rollback.sql'],
   ['V1__a.sql V1.2__scale_down.sql V1.10__c.sql', 'U1__a.sql'],
   ['1.2.sql 1.10.sql', ''],
   ['V1_1__a.sql V1_2.sql V1_10.sql', ''],
@@ -165,11 +169,13 @@ test.each([
 });
 
 test.each([
-  ['V1__a.sql', `SELECT '\${owner}'`, 1],
-  ['1_a.sql', "SELECT '{{.owner}}';\n---- create above / drop below ----", 1],
-  ['1_a.sql', `SELECT '\${owner} {{.owner}}'`, 0],
-])('warns only of a placeholder that the tool would fill in: %s, %j', (name, text, count) => {
-  expect(read({ [name]: text })[0].origin.folder.warnings).toHaveLength(count);
+  ['V1__a.sql', `SELECT '\${owner}'`, true],
+  ['V1__a.sql', `-- holdfast: run\nSELECT '\${owner}'`, false],
+  ['V1__a.sql', `-- \${owner}\nSELECT 1`, false],
+  ['1_a.sql', "SELECT '{{.owner}}';\n---- create above / drop below ----", true],
+  ['1_a.sql', `SELECT '\${owner} {{.owner}}'`, false],
+])('refuses only a placeholder that the tool would fill in: %s, %j', (name, text, isRefused) => {
+  expect(read({ [name]: text })[0].origin.refusal !== undefined).toBe(isRefused);
 });
 
 test("adopts Prisma's migration of the same name only with the same SQL, or on request", async () => {

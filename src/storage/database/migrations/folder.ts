@@ -2,10 +2,11 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ternSeparator } from './comments.ts';
+import { nestedCommentRefusalOf, ternSeparator } from './comments.ts';
+import { formerReadingOf } from './earlier-histories/former-reading.ts';
+import { supersededChecksumsOf } from './earlier-histories/former-splitting.ts';
 import { decodeFileText } from './file-text.ts';
 import { migrationFolderLayoutOf } from './layout.ts';
-import { formerReadingOf } from './legacy/former-reading.ts';
 import type {
   AnyTables,
   FormerMigration,
@@ -14,7 +15,8 @@ import type {
   MigrationOptions,
   Migrations,
 } from './list.ts';
-import { parseMigrationScript } from './script.ts';
+import { runRemedyOf } from './refusals.ts';
+import { migrationStatementsOf, parseMigrationScript } from './script.ts';
 import { hasStatements } from './sections.ts';
 
 /**
@@ -33,25 +35,29 @@ export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migratio
   let former: FormerMigration[] | undefined;
   const shared: MigrationFolder = {
     warnings,
+    refusal: layout.refusal,
     leftOut: layout.leftOut,
     formerReading: () => (former ??= formerReadingOf(path, layout)),
   };
 
   return layout.files.map(({ script = '', ...identity }): MigrationOptions => {
-    const { name, file } = identity;
+    const { file } = identity;
     const bytes = readFileSync(file);
     const text = decodeFileText(bytes, file);
 
-    const placeholder = placeholderPatternOf(name, text)?.exec(script)?.[0];
-    if (placeholder !== undefined) {
-      warnings.push(`${file} has the placeholder ${placeholder}, which Holdfast does not fill in.`);
-    }
     if (script !== text && !hasStatements(script) && hasStatements(text)) {
       warnings.push(`${file} runs nothing, because all its statements are in its down section.`);
     }
 
-    const origin = { ...identity, ...fileHashesOf(bytes), folder: shared };
-    return { ...parseMigrationScript({ script, text }, file), origin };
+    const origin = {
+      ...identity,
+      ...fileHashesOf(bytes),
+      refusal: identity.refusal ?? placeholderRefusalOf(identity, script, text),
+      postgresRefusal: nestedCommentRefusalOf(script, text),
+      folder: shared,
+    };
+    const { replaces = [], ...options } = parseMigrationScript({ script, text }, file);
+    return { ...options, replaces: [...replaces, ...supersededChecksumsOf(script)], origin };
   });
 }
 
@@ -61,15 +67,42 @@ function reportToWatcher(migrationFolder: string): void {
   process.send?.({ migrationFolder }, undefined, {}, () => {});
 }
 
+function placeholderRefusalOf(
+  file: Omit<MigrationFileIdentity, 'sha256'>,
+  script: string,
+  text: string,
+): string | undefined {
+  const pattern = placeholderPatternOf(file.name, text);
+  if (pattern === undefined || file.isMarkedToRun) return undefined;
+
+  const placeholder = pattern.exec(migrationStatementsOf(script).join('\n'))?.[0];
+  if (placeholder === undefined) return undefined;
+  return (
+    `has the placeholder ${placeholder}, which Holdfast does not fill in: write its value. ` +
+    `To run it as it is, ${runRemedyOf(file)}`
+  );
+}
+
 /** Flyway and tern fill in placeholders from their own settings, also inside strings. */
 function placeholderPatternOf(name: string, text: string): RegExp | undefined {
   if (/^V\d/.test(name)) return /\$\{[\w.:-]+\}/;
   return text.includes(ternSeparator) ? /\{\{.+?\}\}/ : undefined;
 }
 
-/** Other tools record the hash of a file, which changes with the line ends of a checkout. */
-function fileHashesOf(bytes: Buffer): Pick<MigrationFileIdentity, 'sha256' | 'lineEndSha256s'> {
-  const lines = bytes.toString().split(/\r?\n/);
-  const lineEndSha256s = ['\n', '\r\n'].map((end) => hash('sha256', lines.join(end)));
-  return { sha256: hash('sha256', bytes), lineEndSha256s };
+/** Other tools record the hash of a file, which changes with a checkout's line ends and an added option. */
+function fileHashesOf(bytes: Buffer): Pick<MigrationFileIdentity, 'sha256' | 'variantSha256s'> {
+  const text = bytes.toString();
+  const withoutOptions = text.replaceAll(/^--\s*holdfast:.*\r?\n?/gm, '');
+  // A line that was appended may have brought the file's last line end with it.
+  const texts =
+    withoutOptions === text ? [text] : [text, withoutOptions, withoutOptions.replace(/\r?\n$/, '')];
+
+  const variants = texts.flatMap((each) => [
+    each,
+    ...['\n', '\r\n'].map((end) => each.replaceAll(/\r?\n/g, end)),
+  ]);
+  return {
+    sha256: hash('sha256', bytes),
+    variantSha256s: [...new Set(variants)].map((each) => hash('sha256', each)),
+  };
 }

@@ -57,6 +57,12 @@ async function historyTables(db: Db, system: DatabaseEngine['system']): Promise<
   return ((await select.execute(db)).rows as { name: string }[]).map(({ name }) => name);
 }
 
+/** Reads only the version of a history that has at least one migration. */
+export async function readSchemaVersion(db: Db, owner: string): Promise<number | undefined> {
+  const select = db.selectFrom('schema_versions').select('version').where('service', '=', owner);
+  return (await select.executeTakeFirst())?.version;
+}
+
 export async function readMigrationHistory(
   db: Db,
   system: DatabaseEngine['system'],
@@ -101,7 +107,8 @@ export function checkMigrationHistory(
     }
     if (step === undefined || matchesChecksum(step, checksum)) continue;
     const moved = steps.find((each) => each.checksum === checksum && checksum !== 'function');
-    if (moved !== undefined) throwIfRefused(step);
+    const { file, refusal: doubt } = step.origin ?? {};
+    if (moved !== undefined && doubt !== undefined) throw refusal(`${file} ${doubt}.`);
 
     const option = step.origin
       ? `add the line: -- holdfast: replaces=${checksum}`
@@ -118,10 +125,6 @@ export function checkMigrationHistory(
 }
 
 const refusal = (text: string): HoldfastError => new HoldfastError('failed_precondition', text);
-
-export function throwIfRefused({ origin }: MigrationStep): void {
-  if (origin?.refusal !== undefined) throw refusal(`${origin.file} ${origin.refusal}.`);
-}
 
 /** Returns the applied migrations whose record is missing, or lacks a `breaking` that was added later. */
 export function unrecordedMigrations(

@@ -2,23 +2,26 @@
 import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { declaredDirectionOf, scriptNameOf, sortedByKey, versionKeyOf } from './file-names.ts';
+import { earlierNameReaderOf } from './earlier-histories/earlier-readings.ts';
+import { declaredDirectionOf, sortedByKey, versionKeyOf } from './file-names.ts';
 import { decodeFileText, lenientTextOf } from './file-text.ts';
-import { earlierNameReaderOf } from './legacy/earlier-readings.ts';
 import { type FileReading, readMigrationFile } from './reading.ts';
-import { nameVerdictOf } from './undo-names.ts';
+import { optionWordsIn } from './script.ts';
+import { isDoubtfulPair } from './sections.ts';
+import { arePairedNames, nameVerdictOf } from './undo-names.ts';
 
 export interface MigrationFile extends FileReading {
   readonly name: string;
   readonly file: string;
   readonly createdAtMs?: number;
-  readonly pairedUndos?: readonly string[];
 }
 
 export interface MigrationFolderLayout {
   readonly files: readonly MigrationFile[];
   readonly leftOut: readonly MigrationFile[];
   readonly warnings: readonly string[];
+  /** Why no further file must be applied. */
+  readonly refusal?: string | undefined;
   readonly hasJournal: boolean;
 }
 
@@ -54,32 +57,48 @@ export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   const isPrisma = names.includes('migration_lock.toml') && nested.length > 0;
   if (isPrisma) return { ...prismaLayout(nested.filter(runs), loose.filter(runs)), leftOut };
 
-  const paired = loose.filter(runs).map((file) => withPairedUndos(file, loose));
+  const seconds = loose.filter((file) => isLeftOutAsSecond(file, scripts));
+  const paired = loose.filter(runs).map((file) => withDoubtOfPair(file, seconds));
   const files = inNumberedOrder([...nested.filter(runs), ...paired]);
-  const warnings = subfolders.flatMap((name) => subfolderWarningOf(join(folder, name)) ?? []);
-  // Warnings are reported with a folder's migrations, so nobody would see those of an empty list.
+
+  const warnings = subfolders.flatMap((name) => subfolderProblemOf(join(folder, name)) ?? []);
+  // A folder's problems are reported with its migrations, so nobody would see those of an empty list.
   if (files.length === 0 && warnings[0] !== undefined) throw refusal(warnings[0]);
-  return { files, leftOut, warnings, hasJournal: false };
+  return { files, leftOut, warnings, refusal: warnings[0], hasJournal: false };
 }
 
-function withPairedUndos(migration: MigrationFile, files: readonly MigrationFile[]): MigrationFile {
-  const versionOf = ({ file }: MigrationFile): string | undefined => scriptNameOf(basename(file)).version;
-  const pairedUndos = files
-    .filter(({ isCutByPair }) => isCutByPair)
-    .filter((each) => (runs(each) ? each === migration : versionOf(each) === versionOf(migration)))
-    .map((each) => (runs(each) ? 'its down section' : basename(each.file)));
-  return { ...migration, pairedUndos };
+const isLeftOutAsSecond = (second: MigrationFile, names: readonly string[]): boolean =>
+  !runs(second) &&
+  nameVerdictOf(basename(second.file), names) === 'second-of-pair' &&
+  !optionWordsIn(textOf(second.file)).includes('never-run');
+
+/**
+ * The doubt about a pair's second file is attached to the first. The second gets no place in the order,
+ * because it has none in the databases that have applied the first.
+ */
+function withDoubtOfPair(first: MigrationFile, seconds: readonly MigrationFile[]): MigrationFile {
+  const doubtful = seconds.find(
+    ({ file }) =>
+      arePairedNames(basename(first.file), basename(file)) &&
+      isDoubtfulPair(first.script ?? '', textOf(file)),
+  );
+  if (doubtful === undefined || first.refusal !== undefined) return first;
+
+  const doubt =
+    `is paired with ${basename(doubtful.file)}, which may or may not undo it. If it does, add the line ` +
+    '"-- holdfast: never-run" to that file. If not, give it a new number and the line "-- holdfast: run"';
+  return { ...first, refusal: doubt };
 }
 
 /** Flyway and others search subfolders at any depth. Holdfast does not, because they may be archives. */
-function subfolderWarningOf(subfolder: string): string | undefined {
+function subfolderProblemOf(subfolder: string): string | undefined {
   const paths = globSync('**/*.[sS][qQ][lL]', { cwd: subfolder }).sort();
   const numbered = paths.find((path) => path.split(sep).some(isNumbered));
   if (numbered === undefined) return undefined;
 
   return (
     `The numbered files in ${subfolder}, such as ${numbered}, are not applied, because it is a subfolder. ` +
-    'Move those that are migrations into the folder itself.'
+    'Move those that are migrations into the folder itself, and move the subfolder out of it.'
   );
 }
 

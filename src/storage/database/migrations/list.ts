@@ -28,22 +28,26 @@ export interface MigrationFileIdentity {
   readonly sha256: string;
   /** From the journal of drizzle-kit. */
   readonly createdAtMs?: number | undefined;
-  /** The hashes that the file has with Unix and with Windows line ends. */
-  readonly lineEndSha256s?: readonly string[];
+  /** The hashes that the file has with other line ends, and without its `-- holdfast:` lines. */
+  readonly variantSha256s?: readonly string[];
   readonly file?: string;
   readonly folder?: MigrationFolder;
   /** Whether the file has the line `-- holdfast: run`. */
   readonly isMarkedToRun?: boolean;
   readonly earlier?: EarlierTreatment;
-  /** What is left out as the second of an up/down pair with this file. */
-  readonly pairedUndos?: readonly string[];
+  /** Whether that line would also run statements that are left out now. */
+  readonly hasUnmarkedUndo?: boolean;
   /** Why the file must not be applied. A database that has applied it already still opens. */
   readonly refusal?: string | undefined;
+  /** Like `refusal`, for PostgreSQL only. */
+  readonly postgresRefusal?: string | undefined;
 }
 
 /** What the migrations of one folder share. */
 export interface MigrationFolder {
   readonly warnings: readonly string[];
+  /** Why no further file must be applied. */
+  readonly refusal?: string | undefined;
   readonly leftOut: readonly LeftOutFile[];
   /** Returns what Holdfast 0.4.0 applied from the folder, in its order. */
   formerReading(): readonly FormerMigration[];

@@ -6,6 +6,7 @@ import type { ConnectionOptions } from '../connection.ts';
 import { kyselyPropsOf } from '../dialect.ts';
 import { ForeignKeysEnforcedError } from '../errors.ts';
 import { isLockTimeout, retryWhileLocked } from '../lock-wait.ts';
+import { changesSchema, classifyStatement } from '../operation.ts';
 import { withRetries } from '../retry.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import { columnTypePlaceholders, expandTypePlaceholders } from '../values/types.ts';
@@ -13,10 +14,11 @@ import {
   checkMigrationHistory,
   type MigrationHistory,
   readMigrationHistory,
+  readSchemaVersion,
   recordMigrations,
-  throwIfRefused,
   unrecordedMigrations,
 } from './history.ts';
+import { dropInvalidIndex } from './invalid-index.ts';
 import {
   type AnyTables,
   type MigrationStep,
@@ -37,6 +39,7 @@ import {
   stripPublicSchemaQualifier,
 } from './other-tools.ts';
 import { type MigrationPlan, migrationPlanOf } from './plan.ts';
+import { isMarkedToRun, pendingRefusalOf, sqliteRefusalOf, sqlStatementsOf } from './refusals.ts';
 import { choosesTransactionMode } from './script.ts';
 
 type Tx = Transaction<AnyTables>;
@@ -44,6 +47,12 @@ type Tx = Transaction<AnyTables>;
 interface CheckedHistory {
   readonly history: MigrationHistory;
   readonly plan: MigrationPlan;
+}
+
+interface AppliedStep {
+  readonly latest: CheckedHistory;
+  /** The statements that have to run after the commit. */
+  readonly remaining: readonly string[];
 }
 
 /** What the history records about the files of a folder, once it has reached `version`. */
@@ -64,19 +73,13 @@ function lacksRecords({ history, plan }: CheckedHistory): boolean {
   return lacksNames || unrecordedMigrations(history, plan.steps).length > 0;
 }
 
-const identifier = String.raw`(?:"[^"]+"|[\p{L}\d_$]+)`;
-/** Captures the index and its table. */
-const concurrentIndex = new RegExp(
-  `^create (?:unique )?index concurrently (?:if not exists )?(${identifier}) ` +
-    `on (?:only )?((?:${identifier} \\. )*${identifier})`,
-  'iu',
-);
-
 /** Applies the migrations of one owner, each in a transaction of its own. */
 export class Migrator {
   readonly #options: ConnectionOptions;
   readonly #owner: string;
   readonly #steps: readonly MigrationStep[];
+  /** The state after the last migration that this instance has committed. Its `applied` is not kept up. */
+  #latest: CheckedHistory | undefined;
 
   constructor(options: ConnectionOptions, owner: string, migrations: Migrations) {
     this.#options = options;
@@ -95,14 +98,14 @@ export class Migrator {
     return { history, plan };
   }
 
-  /** Like `check`, and also throws for a pending file that would be refused as doubtful. */
+  /** Like `check`, and also throws for a pending migration that would be refused. */
   async checkPending(): Promise<CheckedHistory> {
     const checked = await this.check();
     const pending = checked.plan.steps.slice(checked.history.version);
 
-    for (const step of pending.filter(({ origin }) => origin?.refusal !== undefined)) {
+    for (const step of pending.filter((each) => this.#refusalOf(each) !== undefined)) {
       const application = await this.#applicationByOtherTool(this.#db(), checked, step);
-      if (application !== 'here') throwIfRefused(step);
+      if (application !== 'here') this.#throwIfRefused(step);
     }
     return checked;
   }
@@ -206,42 +209,50 @@ export class Migrator {
     const { host, engine, telemetry } = this.#options;
     const isOutside = step.transaction === false && engine.system === 'postgresql';
     const applyAs = (kind: ConnectionOptions['kind']) => {
-      const builder = this.#db(kind, typeof step.up === 'function').transaction();
+      const builder = this.#dbFor(step, kind).transaction();
       const attempt = () => builder.execute((tx) => this.#apply(step, tx, isOutside));
       return withRetries(host, attempt, telemetry.countRetry);
     };
-    const remaining = await applyAs(isOutside ? 'migration lock' : 'migration').catch((error: unknown) => {
+    const applied = await applyAs(isOutside ? 'migration lock' : 'migration').catch((error: unknown) => {
       if (error instanceof ForeignKeysEnforcedError) return applyAs('rebuild');
       throw error;
     });
-    for (const text of remaining) await sql.raw(text).execute(this.#db());
+    this.#latest = applied.latest;
+    for (const text of applied.remaining) await sql.raw(text).execute(this.#db());
   }
 
-  /** Returns the statements that have to run after the commit. */
-  async #apply(step: MigrationStep, tx: Tx, isOutside: boolean): Promise<readonly string[]> {
+  /** The whole history is read again only if another instance has added to it. */
+  async #recheck(db: Kysely<AnyTables>): Promise<CheckedHistory> {
+    const latest = this.#latest;
+    const isCurrent = latest && latest.history.version === (await readSchemaVersion(db, this.#owner));
+    return isCurrent ? latest : this.check(db);
+  }
+
+  async #apply(step: MigrationStep, tx: Tx, isOutside: boolean): Promise<AppliedStep> {
     const { system } = this.#options.engine;
     // Outside a transaction, read on another connection. CREATE INDEX CONCURRENTLY waits for every older
     // snapshot, so the transaction that holds the lock must not take one.
     const db = isOutside ? this.#db('migration lock') : tx;
-    const checked = await this.check(db);
-    if (checked.history.version >= step.version) return [];
+    const checked = await this.#recheck(db);
+    if (checked.history.version >= step.version) return { latest: checked, remaining: [] };
 
     const { origin } = step;
     const application = await this.#applicationByOtherTool(db, checked, step);
-    const ignoresDrizzle = application === 'elsewhere';
+    const ignoresDrizzle = application === 'elsewhere' || checked.history.ignoresDrizzle;
     const state = { version: step.version, ...fileRecordsOf(checked.plan, step.version), ignoresDrizzle };
+    const latest = { ...checked, history: { ...checked.history, ...state } };
     if (application === 'here') {
       await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
-      return [];
+      return { latest, remaining: [] };
     }
-    throwIfRefused(step);
+    this.#throwIfRefused(step);
 
     const remaining: string[] = [];
     if (system === 'postgresql') await this.#prepare(db, step);
     const isRelocated =
       system === 'postgresql' && step.origin !== undefined && !(await isCurrentSchemaPublic(db));
     if (typeof step.up === 'function') await step.up(tx);
-    for (const source of typeof step.up === 'function' ? [] : [step.up].flat()) {
+    for (const source of sqlStatementsOf(step)) {
       if (origin !== undefined && choosesTransactionMode(source)) {
         this.#options.warn(
           `${origin.file} runs in the transaction of a migration, without its "${source}".`,
@@ -266,18 +277,16 @@ export class Migrator {
       else await execute();
     }
     await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
-    this.#warnOfPairedUndos(step);
-    return remaining;
+    return { latest, remaining };
   }
 
-  /** A pair can be a coincidence, as in a file that counts up and down votes. */
-  #warnOfPairedUndos({ origin }: MigrationStep): void {
-    for (const undo of origin?.pairedUndos ?? []) {
-      this.#options.warn(
-        `${origin?.file} was applied, and the second of its up/down pair was left out as an undo: ${undo}. ` +
-          'If that was meant to run, repeat its statements in a new migration.',
-      );
-    }
+  #refusalOf(step: MigrationStep): string | undefined {
+    return pendingRefusalOf(step, this.#owner, this.#options.engine.system);
+  }
+
+  #throwIfRefused(step: MigrationStep): void {
+    const refusal = this.#refusalOf(step);
+    if (refusal !== undefined) throw new HoldfastError('failed_precondition', refusal);
   }
 
   /**
@@ -298,24 +307,21 @@ export class Migrator {
   }
 
   /** Only a migration written as a function needs the catalog, which is costly to read after each change. */
-  #db(kind?: ConnectionOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
-    return new Kysely(kyselyPropsOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }));
+  #db(kind?: ConnectionOptions['kind'], options: Partial<ConnectionOptions> = {}): Kysely<AnyTables> {
+    return new Kysely(kyselyPropsOf({ ...this.#options, kind, skipsCatalog: true, ...options }));
   }
-}
 
-/** A failed concurrent build leaves an invalid index, which IF NOT EXISTS would accept as complete. */
-async function dropInvalidIndex(db: Kysely<AnyTables>, text: string): Promise<void> {
-  const code = mapSqlSegments(
-    text,
-    (part) => part.replaceAll(/[.(]/g, ' $& '),
-    (part) => (part.startsWith('"') ? ` ${part} ` : ' '),
-  );
-  const [, name, table] = concurrentIndex.exec(code.replaceAll(/\s+/g, ' ').trim()) ?? [];
-  if (name === undefined) return;
-  const select = sql<{ index: string }>`SELECT indexrelid::regclass::text AS index
-    FROM pg_index JOIN pg_class c ON c.oid = indexrelid
-    WHERE indrelid = to_regclass(${table}) AND relname = (parse_ident(${name}))[1]::name AND NOT indisvalid`;
-  for (const { index } of (await select.execute(db)).rows) {
-    await sql.raw(`DROP INDEX CONCURRENTLY ${index}`).execute(db);
+  #dbFor(step: MigrationStep, kind: ConnectionOptions['kind']): Kysely<AnyTables> {
+    if (typeof step.up !== 'function') {
+      const writes = sqlStatementsOf(step).filter((text) => !changesSchema(classifyStatement(text).name));
+      const timeComparisons = isMarkedToRun(step) ? undefined : this.#options.timeComparisons;
+      return this.#db(kind, { writingSql: writes.join(';'), timeComparisons });
+    }
+
+    const checkStatement = (text: string): void => {
+      const refusal = this.#options.engine.system === 'sqlite' && sqliteRefusalOf(step, [text]);
+      if (refusal) throw new Error(`It ${refusal}.`);
+    };
+    return this.#db(kind, { skipsCatalog: false, checkStatement });
   }
 }

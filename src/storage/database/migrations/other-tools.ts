@@ -55,9 +55,9 @@ export async function readOtherToolsHistory(
   };
 }
 
-const hashesOf = ({ sha256, lineEndSha256s = [] }: MigrationFileIdentity): string[] => [
+const hashesOf = ({ sha256, variantSha256s = [] }: MigrationFileIdentity): string[] => [
   sha256,
-  ...lineEndSha256s,
+  ...variantSha256s,
 ];
 
 const prismaRowsOf = ({ prisma }: OtherToolsHistory, { origin }: MigrationOptions): PrismaRow[] =>

@@ -21,16 +21,16 @@ const expectedWarnings = {
   unclear: ['1_b_rollback.sql'],
   prisma: ['20260320_b'],
   headers: ['1_a.sql', '2_b.sql'],
-  cut: [],
+  cut: ['1_a.sql'],
   reverted: ['1_revert_a.sql'],
   revertedLast: ['1_revert_a.sql'],
   tornDown: ['5_tear_down.sql'],
   thumbs: [],
-  pairs: [],
+  pairs: ['1_a.sql'],
   named: [],
   markedHeadings: [],
   markedName: [],
-  downgradeHeading: [],
+  downgradeHeading: ['1_a.sql'],
   downgradeName: ['1_a_downgrade.sql'],
   splitName: [],
 };
@@ -73,7 +73,7 @@ test.each([
     expect(await runWith({}), owner).toEqual([]);
 
     for (const line of ['-- holdfast: run', '-- holdfast: never-run']) {
-      const marked = (owner === 'cut' ? ['1_a.sql'] : expectedWarnings[owner])
+      const marked = expectedWarnings[owner]
         .filter((name) => name in files)
         .map((name) => [name, `${line}\n${files[name]}`]);
       expect(await runWith({ ...appended, ...Object.fromEntries(marked) }), owner).toEqual([]);
@@ -82,19 +82,4 @@ test.each([
     const inserted = { '0_early/migration.sql': traceSql('early') };
     await expect(runWith({ ...appended, ...inserted }), owner).rejects.toThrow(/reordered|edited/);
   }
-});
-
-test.each([
-  ['SQLite', newSqlite],
-  ['PostgreSQL', newPostgres],
-])('logs an up/down pair when it is applied to %s, and not at later starts', async (_, newPlace) => {
-  const { place } = await removeAfterTest(newPlace());
-  const warningsOfStart = async (files) =>
-    (await openTestDatabaseWithMigrations(place, migrationsIn(createFolderWith(files)))).warnings;
-  const first = { '1_a.sql': '-- UP\nCREATE TABLE a (n BIGINT);\n-- DOWN\nDROP TABLE a;' };
-  const both = { ...first, '2_b-up.sql': 'CREATE TABLE b (n BIGINT);', '2_b-down.sql': 'DROP TABLE b;' };
-
-  expect(await warningsOfStart(first)).toEqual([expect.stringMatching(/1_a.sql .* its down section/)]);
-  expect(await warningsOfStart(both)).toEqual([expect.stringMatching(/2_b-up.sql .* 2_b-down.sql/)]);
-  expect(await warningsOfStart(both)).toEqual([]);
 });

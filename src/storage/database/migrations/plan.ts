@@ -1,6 +1,7 @@
 /** Lines a list of migrations up with the history of one database, which is stored by position. */
+
+import { matchEarlierHistory } from './earlier-histories/history-matcher.ts';
 import type { MigrationHistory } from './history.ts';
-import { matchEarlierHistory } from './legacy/history-matcher.ts';
 import { leftOutStepOf, type MigrationStep, matchesChecksum } from './list.ts';
 
 export interface MigrationPlan {

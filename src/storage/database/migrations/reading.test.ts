@@ -28,7 +28,22 @@ test.each([
   [['-- Up', create, '-- Down', drop], 1],
   [['-- Up Migration', create, '-- Down Migration', drop], 1],
   [[create, '-- Down', drop], 'refused'],
-  [['-- up', update, '-- down', update], 1],
+  [['-- up', update, '-- down', update], 'refused'],
+  [['-- up', create, '-- down', update], 'refused'],
+  [['-- up', update, '-- down', drop], 'refused'],
+  [['-- up', update, '-- down', '-- none'], 1],
+  [['-- up', create, '-- down', drop, '-- up', update, '-- down', update], 'refused'],
+  [['-- up', 'DO $$ BEGIN CREATE TYPE m; END $$;', '-- down', 'DROP TYPE m;'], 1],
+  [[create, '-- To rollback:', drop], 'refused'],
+  [[create, '-- To undo this, run:', update], 'refused'],
+  [[create, '/*', ' * Rolling back', ' */', drop], 'refused'],
+  [[`${create} -- manual_revert below`, drop], 'refused'],
+  [[create, '--rollback DROP TABLE t;', other], 'refused'],
+  [['-- holdfast: run', create, '-- To rollback:', drop], 2],
+  [['-- To rollback: drop it', create, other, '-- undo by hand'], 2],
+  [[create, '-- undocumented, to scroll back', other], 2],
+  [[create, 'CREATE TABLE u (', '-- can undo', 'a int);', "SELECT '-- to undo';"], 3],
+  [[create, '-- Name: undo_log; Type: TABLE; Schema: public', other], 2],
   [['-- ==== UP ====', create, '/* Down: */', drop], 1],
   [['-- Migration: Up', create, '-- Migration: Down', drop], 1],
   [['-- UP', create, '-- DOWN', drop, '-- UP', other, '-- DOWN', 'DROP TABLE u;'], 2],
@@ -87,17 +102,16 @@ test.each([
   expect(outcomes).toEqual([outcome, 1, 'left out']);
 });
 
-test('names each part that a pair leaves out, unless a tool or a line says so', () => {
-  const migrations = read({
-    '1_a.sql': `-- UP\n${create}\n-- DOWN\n${drop}`,
-    '2_b-up.sql': other,
-    '2_b-down.sql': 'DROP TABLE u;',
-    '3_c.sql': `-- UP\n${update}\n-- migrate:down\n${drop}`,
-    '3_c_undo.sql': `-- holdfast: never-run\n${drop}`,
-    '4_d.sql': `-- UP\n${update}\n-- DOWN\n-- none`,
-  });
-  const undos = migrations.map(({ origin }) => origin.pairedUndos);
-  expect(undos).toEqual([['its down section'], ['2_b-down.sql'], [], []]);
+test.each([
+  [create, drop, 1],
+  [update, update, 'refused'],
+  [create, update, 'refused'],
+  [update, drop, 'refused'],
+  [update, `-- holdfast: never-run\n${update}`, 1],
+  [update, `-- holdfast: run\n${update}`, 1],
+  [update, '-- nothing', 1],
+])('the outcome of an up file with %j beside a down file with %j is %s', (up, down, outcome) => {
+  expect(outcomeOf('1_a_up.sql', { '1_a_up.sql': up, '1_a_down.sql': down })).toBe(outcome);
 });
 
 test('warns of a file whose statements are all in its down section', () => {
@@ -151,14 +165,14 @@ test.each([
   'a/b/c/2_b.SQL',
   'next/2_b/up.sql',
   '3_c/more/4_d.sql',
-])('warns that %s is not applied', (path) => {
+])('reports that %s is not applied', (path) => {
   const [{ origin }] = read({
     'V1__a.sql': create,
     '3_c/up.sql': '',
     'seeds/users.sql': '',
     [path]: other,
   });
-  expect(origin.folder.warnings).toEqual([expect.stringContaining('are not applied')]);
+  expect(origin.folder.refusal).toContain('are not applied');
 });
 
 test('refuses a folder whose only numbered files are in subfolders', () => {

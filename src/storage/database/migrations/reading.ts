@@ -1,16 +1,24 @@
 /**
  * A migration file runs whole, except for its tool's exact undo marker or name, or the second of an up/down
- * pair. A doubtful file may be refused while it is pending, and is never skipped.
+ * pair. A doubtful file is refused while it is pending. A doubt does not change what is read as the script,
+ * so a database that has applied the file keeps its checksum.
  */
 import { commentLinesOf } from './comments.ts';
 import {
   type EarlierNameReadings,
   earlierReadingsOf,
   honourEarlierReadings,
-} from './legacy/earlier-readings.ts';
+} from './earlier-histories/earlier-readings.ts';
 import type { EarlierTreatment } from './list.ts';
 import { migrationStatementsOf, optionWordsIn } from './script.ts';
-import { doubtfulCommentOf, isBetweenStatements, upScriptOf, withoutPairedSections } from './sections.ts';
+import {
+  doubtfulCommentOf,
+  doubtfulHeadingOf,
+  isBetweenStatements,
+  undoNoteOf,
+  upScriptOf,
+  withoutPairedSections,
+} from './sections.ts';
 import type { NameVerdict } from './undo-names.ts';
 
 export interface FileToRead {
@@ -31,8 +39,8 @@ export interface Reading {
 export interface FileReading extends Reading {
   readonly isMarkedToRun: boolean;
   readonly earlier: EarlierTreatment;
-  /** Whether an up/down pair that is no tool's own leaves out statements, or the whole file. */
-  readonly isCutByPair?: boolean;
+  /** Whether statements are left out that `-- holdfast: run` would run, as under a heading. */
+  readonly hasUnmarkedUndo?: boolean;
 }
 
 /** A mistyped line must not let an undo script run. */
@@ -55,19 +63,33 @@ export function readMigrationFile(file: FileToRead): FileReading {
     return { ...facts, script: file.text, refusal };
   }
 
-  const reading: Reading = isMarkedToRun
-    ? { script: upScriptOf(file.text, file.isWhole) }
-    : honourEarlierReadings(file, readByRule(file), earlier);
-  const refusal = reading.refusal ?? variablesRefusalOf(reading.script ?? '');
-  return { ...facts, ...reading, refusal, isCutByPair: isCutByPair(file, reading) };
+  const markedScript = upScriptOf(file.text, file.isWhole);
+  if (isMarkedToRun) return { ...facts, script: markedScript, refusal: variablesRefusalOf(markedScript) };
+
+  const { script, refusal } = honourEarlierReadings(file, readByRule(file), earlier);
+  if (script === undefined) return { ...facts, script };
+
+  const hasUnmarkedUndo =
+    script !== markedScript &&
+    migrationStatementsOf(script).length < migrationStatementsOf(markedScript).length;
+  const doubt = refusal ?? strongDoubtOf(file, script, hasUnmarkedUndo) ?? variablesRefusalOf(script);
+  return { ...facts, script, hasUnmarkedUndo, refusal: doubt };
 }
 
-function isCutByPair({ text, isWhole, name }: FileToRead, { script }: Reading): boolean {
-  if (script === undefined) return name?.verdict === 'second-of-pair';
-
-  const hasPair = upScriptOf(text, isWhole) === text && scriptByRule(text, isWhole) !== text;
-  return hasPair && migrationStatementsOf(script).length < migrationStatementsOf(text).length;
+/** These doubts hold however an earlier release has read the file. */
+function strongDoubtOf(
+  { text, isWhole }: FileToRead,
+  script: string,
+  hasUnmarkedUndo: boolean,
+): string | undefined {
+  const note = undoNoteOf(scriptByRule(text, isWhole)) ?? undoNoteOf(script);
+  const comment = note ?? (hasUnmarkedUndo ? doubtfulHeadingOf(text)?.written : undefined);
+  return comment && commentRefusalOf(comment);
 }
+
+const commentRefusalOf = (comment: string): string =>
+  `may undo itself after the comment "${comment}": add the line "-- holdfast: run" to run all of ` +
+  'it, or write "-- migrate:down" above the statements that must never run';
 
 /** Headings count only in a file that has no marker of a tool. */
 function scriptByRule(text: string, isWhole: boolean): string {
@@ -85,12 +107,7 @@ function readByRule({ text, isWhole, name }: FileToRead): Reading {
   }
 
   const comment = doubtfulCommentOf(script);
-  if (comment === undefined) return { script };
-
-  const refusal =
-    `may undo itself after the comment "${comment.text}": add the line "-- holdfast: run" to run all of ` +
-    'it, or write "-- migrate:down" above the statements that must never run';
-  return { script, refusal };
+  return { script, refusal: comment && commentRefusalOf(comment.text) };
 }
 
 function variablesRefusalOf(script: string): string | undefined {

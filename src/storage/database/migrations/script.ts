@@ -2,9 +2,9 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import { commentLinesOf, ternSeparator } from './comments.ts';
 import type { MigrationOptions } from './list.ts';
+import { type IsStatementOpen, splitSqlStatements } from './statements.ts';
 
 const optionLine = /^--\s*holdfast:(.*)$/gm;
-const breakpoint = /^-->\s*statement-breakpoint/;
 
 /** Matches the `\restrict` and `\unrestrict` commands that pg_dump writes, which matter only to psql. */
 const psqlGuard = /^\\(un)?restrict \w+$/gm;
@@ -17,8 +17,6 @@ const noTransactionMarker =
 const transactionControl = /^(begin|start|commit|end)( transaction| work)?$/;
 const needsNoTransaction = /^(vacuum\b|(create (unique )?index|drop index|reindex \w+) concurrently )/;
 const needsSession = /^(set|begin|start|lock|create temp(orary)?)\b|\bset_config\b/;
-/** Statements whose body has semicolons between BEGIN and END. */
-const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|function|procedure)\b/i;
 
 /** Reads `script`, the up sections of a file's `text`, as one migration. */
 export function parseMigrationScript(
@@ -47,11 +45,11 @@ function avoidsTransaction(text: string): boolean {
 }
 
 /** The statements that a script runs. Checksums depend on them. */
-export const migrationStatementsOf = (script: string): string[] =>
-  asMigrationStatements(statementsAsWritten(script));
+export const migrationStatementsOf = (script: string, isOpen?: IsStatementOpen): string[] =>
+  asMigrationStatements(statementsAsWritten(script, isOpen));
 
-const statementsAsWritten = (script: string): string[] =>
-  splitSqlStatements(script.replaceAll(psqlGuard, ''));
+const statementsAsWritten = (script: string, isOpen?: IsStatementOpen): string[] =>
+  splitSqlStatements(script.replaceAll(psqlGuard, ''), isOpen);
 
 /** The script's own transaction control is removed, because the migration already runs in a transaction. */
 const asMigrationStatements = (written: readonly string[]): string[] =>
@@ -83,34 +81,6 @@ function refuseSettings(statements: readonly string[], file: string): void {
   const remedy = 'remove it, or move the statements that need it to another file';
   const text = `${file} runs without a transaction, so "${setting}" would have no effect: ${remedy}.`;
   throw new HoldfastError('invalid_argument', text);
-}
-
-/** Splits a script at the semicolons that are outside strings, comments, parentheses and bodies. */
-export function splitSqlStatements(script: string): string[] {
-  // Returns the script with everything but code blanked out, at the same length.
-  const masked = (text: string): string => {
-    if (breakpoint.test(text)) return ';'.padEnd(text.length);
-    return (/^(--|\/\*)/.test(text) ? ' ' : '_').repeat(text.length);
-  };
-  const code = mapSqlSegments(script, (part) => part.replaceAll(/`[^`]*`/g, masked), masked);
-
-  const statements: string[] = [];
-  let start = 0;
-  let depth = 0;
-  for (const { 0: token, index } of `${code};`.matchAll(/[;()]|(?<![.\w])(?:begin|case|end)\b/gi)) {
-    const isKeyword = token.length > 1;
-    if (isKeyword && !hasBlock.test(code.slice(start, index))) continue;
-
-    if (token !== ';') depth += /^(\)|end)$/i.test(token) ? -1 : 1;
-    else if (depth <= 0 || index === code.length) {
-      const first = code.slice(start, index).search(/\S/);
-      if (first >= 0)
-        statements.push(script.slice(start + first, start + code.slice(start, index).trimEnd().length));
-      start = index + 1;
-      depth = 0;
-    }
-  }
-  return statements;
 }
 
 /** Reads lines such as `-- holdfast: breaking`. */

@@ -1,5 +1,6 @@
 /** Cuts a file at its tool's exact undo marker, or at a pair of headings. Others only raise doubt. */
-import { type CommentLine, commentLinesOf } from './comments.ts';
+import { stripSqlLiteralsAndComments } from '../sql-text.ts';
+import { type CommentLine, commentLinesOf, linesBetweenStatementsOf } from './comments.ts';
 import { undoWords, weakUndoWords } from './file-names.ts';
 import { migrationStatementsOf } from './script.ts';
 
@@ -57,20 +58,55 @@ const isHeading = (comment: CommentLine, direction: 'up' | 'down'): boolean =>
     headingOf(comment),
   );
 
-/** Leaves out what follows a "down" heading, if a statement stands between it and an "up" heading above. */
+const isUpHeading = (comment: CommentLine): boolean => isHeading(comment, 'up');
+
+interface HeadingPair {
+  readonly down: CommentLine;
+  readonly upScript: string;
+  readonly downScript: string;
+}
+
+/** Finds each "down" heading that has a statement between it and an "up" heading above. */
+function headingPairsOf(text: string, comments: readonly CommentLine[]): HeadingPair[] {
+  // A tool that has directives reads every heading as an ordinary comment.
+  if (comments.some(directives.isUp)) return [];
+
+  const headings = comments.filter((comment) => isUpHeading(comment) || isHeading(comment, 'down'));
+  return headings.flatMap((down, index) => {
+    const above = headings[index - 1];
+    if (isUpHeading(down) || above === undefined || !isUpHeading(above)) return [];
+
+    const upScript = text.slice(above.index, down.index);
+    const downScript = text.slice(down.index, headings.slice(index).find(isUpHeading)?.index);
+    return hasStatements(upScript) ? { down, upScript, downScript } : [];
+  });
+}
+
+/** Leaves out the second half of each pair of headings. */
 export function withoutPairedSections(text: string): string {
   const comments = commentLinesOf(text);
-  // A tool that has directives reads every heading as an ordinary comment.
-  if (comments.some(directives.isUp)) return text;
+  const downs = headingPairsOf(text, comments).map(({ down }) => down);
+  return withoutUndoSections(text, comments, { isUp: isUpHeading, isDown: (each) => downs.includes(each) });
+}
 
-  const isUp = (comment: CommentLine): boolean => isHeading(comment, 'up');
-  const headings = comments.filter((comment) => isUp(comment) || isHeading(comment, 'down'));
-  const isDown = (heading: CommentLine): boolean => {
-    const above = headings[headings.indexOf(heading) - 1];
-    const followsUp = !isUp(heading) && above !== undefined && isUp(above);
-    return followsUp && hasStatements(text.slice(above.index, heading.index));
-  };
-  return withoutUndoSections(text, headings, { isUp, isDown });
+/** Returns the "down" heading of a pair that may be a coincidence. */
+export const doubtfulHeadingOf = (text: string): CommentLine | undefined =>
+  headingPairsOf(text, commentLinesOf(text)).find((pair) => isDoubtfulPair(pair.upScript, pair.downScript))
+    ?.down;
+
+/** Only a change of the schema shows that a pair is no coincidence, as a count of up and down votes is. */
+export function isDoubtfulPair(upScript: string, downScript: string): boolean {
+  const isClear = hasCommand(upScript, 'create|alter') && hasCommand(downScript, 'drop|alter');
+  return !isClear && hasStatements(downScript);
+}
+
+function hasCommand(script: string, commands: string): boolean {
+  return migrationStatementsOf(script).some((statement) => {
+    const outline = stripSqlLiteralsAndComments(statement);
+    // The outline lacks the body of a DO block.
+    if (outline.startsWith('do ')) return new RegExp(`\\b(${commands})\\s`, 'i').test(statement);
+    return new RegExp(`^(${commands}) `).test(outline);
+  });
 }
 
 function withoutUndoSections(text: string, comments: readonly CommentLine[], markers: Markers): string {
@@ -97,5 +133,20 @@ export const doubtfulCommentOf = (script: string): CommentLine | undefined =>
     .filter((comment) => opensWithUndoWord.test(comment.text) || weakUndoWords.includes(headingOf(comment)))
     .find((comment) => isBetweenStatements(script, comment));
 
-export const isBetweenStatements = (script: string, { index }: CommentLine): boolean =>
+/** Other forms of these words count too, but not "undocumented". */
+const mentionsUndo = /(?<!\p{L})(undo(?![cu])|revert|roll(ing)?[\s_-]*back|downgrad)/iu;
+
+/** pg_dump names each object above its statement, and a table may be called `undo_log`. */
+const pgDumpHeading = /^-- (Data for )?Name: .*; Type: /;
+
+/** Returns a line of a comment between two statements that speaks of undoing, anywhere in its text. */
+export function undoNoteOf(script: string): string | undefined {
+  if (!mentionsUndo.test(script)) return undefined;
+
+  return linesBetweenStatementsOf(script)
+    .filter(({ written }) => mentionsUndo.test(written) && !pgDumpHeading.test(written))
+    .find((line) => isBetweenStatements(script, line))?.written;
+}
+
+export const isBetweenStatements = (script: string, { index }: Pick<CommentLine, 'index'>): boolean =>
   hasStatements(script.slice(0, index)) && hasStatements(script.slice(index));

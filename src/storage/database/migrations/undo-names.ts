@@ -40,6 +40,13 @@ export function nameVerdictOf(name: string, names: readonly string[]): NameVerdi
   return endsInUndoWord(script) || sharesVersion ? 'doubtful' : 'migration';
 }
 
+/** Whether two files are the halves of a hand-written pair, in this order. */
+export function arePairedNames(firstName: string, secondName: string): boolean {
+  const first = scriptNameOf(firstName);
+  const second = scriptNameOf(secondName);
+  return firstName !== secondName && first.version === second.version && isPair(first, second);
+}
+
 /** Whether the second title says "down" where the first says "up", or adds a final word for undoing. */
 function isPair(first: ScriptName, second: ScriptName): boolean {
   const { words } = second;

@@ -6,14 +6,29 @@ type Parser = (text: string) => unknown;
 
 const { INT8, DATE, NUMERIC } = pg.types.builtins;
 const dateArray = 1182;
+const numericArray = 1231;
 const textArray = 1009;
 
 /** BIGINT and COUNT(*) are numbers, as on SQLite. A DATE stays text: a `Date` would have a time zone. */
 export function parserForTypeOid(oid: number): Parser {
   if (oid === INT8) return parseNumberWithoutRounding;
   if (oid === DATE) return String;
+  if (oid === numericArray) return (text) => exactNumbersOf(parserForTypeOid(textArray)(text));
   return pg.types.getTypeParser(oid === dateArray ? textArray : oid);
 }
+
+/** Converts the items of a NUMERIC[], of any dimension. Throws for one that has more digits than a float. */
+function exactNumbersOf(item: unknown): unknown {
+  if (Array.isArray(item)) return item.map(exactNumbersOf);
+  if (typeof item !== 'string') return item;
+
+  const value = Number(item);
+  if (significantDigitsOf(value.toExponential()) === significantDigitsOf(item)) return value;
+  throw new RangeError(`${item} has more digits than a JavaScript number: cast the NUMERIC[] to TEXT[].`);
+}
+
+const significantDigitsOf = (text: string): string =>
+  text.replaceAll(/e.*|\D/g, '').replaceAll(/^0+|0+$/g, '');
 
 /** DATE, TIMESTAMP, TIMESTAMPTZ and INTERVAL, their arrays, and NUMERIC[]: Drizzle parses their text. */
 const unparsedTypes: ReadonlySet<number> = new Set([1082, 1114, 1184, 1186, 1182, 1115, 1185, 1187, 1231]);

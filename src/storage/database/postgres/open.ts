@@ -8,11 +8,10 @@ import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
 import { type PostgresConnections, PostgresEngine } from './engine.ts';
 import { type ServiceTableFilter, wasUrlSchemaParameterIgnored } from './ignored-schema.ts';
 import { OwnershipRules } from './placement/ownership.ts';
-import { type PlacementOptions, placeService } from './placement/place.ts';
+import { type PlacementOptions, placeService, type ServicePlace } from './placement/place.ts';
 import { PlacedPostgresEngine } from './placement/placed-engine.ts';
 import { ReadReplicaSelector } from './replicas.ts';
 import { ServiceSessionSettings } from './scope.ts';
-import type { PostgresServerHandle } from './server.ts';
 import { PostgresCrossInstanceNotifier } from './signals.ts';
 import { schemaFromUrl, schemaParameterOf } from './url.ts';
 
@@ -57,11 +56,12 @@ export async function openPostgres(
 async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce): Promise<DatabaseEngine> {
   const { clock, connections, statementTimeoutMs, poolSize } = options;
   const lease = await leaseConnections(url, options, warn);
+  const urlSchema = options.ignoresSchema ? undefined : schemaFromUrl(url);
 
   try {
     // The probe of an ignored `schema` parameter must neither find nor record a place.
     const placement = options.ignoresSchema ? undefined : placementOptionsOf(url, options, warn);
-    const place = placement && (await placeService(new PostgresEngine(lease, clock), placement));
+    const place = placement && (await findPlace(lease.value, urlSchema, placement));
     const schema = place?.isOwn ? place : undefined;
     const isGuarded = placement?.migrations !== undefined && place?.isRecorded;
     const guard = isGuarded
@@ -76,6 +76,7 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
     const hasOwnTimeout = connections !== undefined && statementTimeoutMs !== limits.statementTimeoutMs;
     const scope = new ServiceSessionSettings({
       schema,
+      urlSchema,
       statementTimeoutMs: hasOwnTimeout ? statementTimeoutMs : undefined,
       // A service's `poolSize` can lower its share of the shared pool. Only the URL can raise the pool's
       // total size.
@@ -87,6 +88,17 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
     await lease.release();
     throw error;
   }
+}
+
+async function findPlace(
+  connections: PostgresConnections,
+  urlSchema: string | undefined,
+  placement: PlacementOptions,
+): Promise<ServicePlace> {
+  const borrowed = { value: connections, release: async (): Promise<void> => {} };
+  const scope = urlSchema === undefined ? undefined : new ServiceSessionSettings({ urlSchema });
+  const engine = new PostgresEngine(borrowed, placement.host.clock, scope);
+  return placeService(engine, placement).finally(() => engine.close());
 }
 
 async function leaseConnections(
@@ -143,7 +155,6 @@ async function connect(
 
   try {
     await cluster.start();
-    await checkSchemaSetting(cluster.primary('read'), warn);
   } catch (error) {
     await cluster.close();
     throw error;
@@ -155,20 +166,4 @@ async function connect(
     return cluster.close();
   };
   return { cluster, replicas: new ReadReplicaSelector(cluster, options.clock), signals, holders, close };
-}
-
-/**
- * Warns if the URL's schema is used behind a pooler. The schema is a session setting, and the client cannot
- * tell whether the pooler runs in transaction mode.
- */
-async function checkSchemaSetting(server: PostgresServerHandle, warn: WarnOnce): Promise<void> {
-  if (server.settings.schema === undefined) return;
-
-  const connection = await server.acquire();
-  connection.release();
-  if (!connection.isProxied) return;
-  warn(
-    'In DATABASE_URL, schema is not supported behind a pooler in transaction mode: ' +
-      'if this one is, set search_path on the database user instead.',
-  );
 }

@@ -4,7 +4,6 @@ import { HeldByTransaction } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore, type SemaphorePermitHolder } from '../semaphore.ts';
-import { quoteIdentifier } from '../sql-text.ts';
 import { parserForTypeOid } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
 import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
@@ -59,7 +58,6 @@ export class ConnectionPool {
     const isDebugged = process.execArgv.some((argument) => argument.startsWith('--inspect'));
     // These are sent with SET, because PgBouncer refuses them as startup parameters.
     const settings =
-      (url.schema === undefined ? '' : `SET search_path = ${quoteIdentifier(url.schema)}; `) +
       `SET statement_timeout = ${statementTimeoutMs}; ` +
       `SET idle_in_transaction_session_timeout = ${isDebugged ? 0 : limits.idleInTransactionMsMax}`;
     this.#pool = new pg.Pool({

@@ -7,6 +7,8 @@ import { quoteIdentifier } from '../sql-text.ts';
 export interface ServiceSessionSettingsOptions {
   /** The service's own schema, and the `search_path` that a session begins with. */
   readonly schema?: { readonly name: string; readonly defaultPath: string } | undefined;
+  /** The schema that the URL names. It is the whole `search_path`, unless the service has its own schema. */
+  readonly urlSchema?: string | undefined;
   /** The service's `statement_timeout`, if it differs from that of the connections. */
   readonly statementTimeoutMs?: number | undefined;
   readonly permitsMax?: number | undefined;
@@ -39,8 +41,9 @@ export class ServiceSessionSettings implements SemaphorePermitHolder {
   readonly #options: ServiceSessionSettingsOptions;
 
   constructor(options: ServiceSessionSettingsOptions = {}) {
-    const { schema, statementTimeoutMs, permitsMax = Number.POSITIVE_INFINITY, isSetInSession } = options;
+    const { schema, urlSchema, statementTimeoutMs, isSetInSession } = options;
     const settings = new Map<string, string>();
+    if (urlSchema !== undefined) settings.set('search_path', quoteIdentifier(urlSchema));
     // The default `search_path` follows the service's schema, so that extensions and the tables of other
     // programs are still found.
     if (schema !== undefined)
@@ -49,7 +52,7 @@ export class ServiceSessionSettings implements SemaphorePermitHolder {
 
     const unset = isSetInSession ? [] : [...settings];
     this.#options = options;
-    this.permitsMax = permitsMax;
+    this.permitsMax = options.permitsMax ?? Number.POSITIVE_INFINITY;
     this.statementTimeoutMs = statementTimeoutMs;
     this.settings = settings;
     this.inTransaction = unset.map(([name, value]) => `SET LOCAL ${name} = ${value}`);
@@ -58,7 +61,7 @@ export class ServiceSessionSettings implements SemaphorePermitHolder {
     );
     this.inSessionSql = [...settings].map(([name, value]) => `SET ${name} = ${value}`).join('; ');
     this.restoreSessionSql = [
-      ...(schema === undefined ? [] : ['RESET search_path']),
+      ...(settings.has('search_path') ? ['RESET search_path'] : []),
       ...(statementTimeoutMs === undefined ? [] : [`SET statement_timeout = ${limits.statementTimeoutMs}`]),
     ].join('; ');
     this.lockOffset = schema === undefined ? 0n : BigInt((hash32(schema.name) >>> 2) + 1) << 32n;
@@ -67,7 +70,8 @@ export class ServiceSessionSettings implements SemaphorePermitHolder {
 
   /** The same settings without the statement timeout, for a migration, which has a timeout of its own. */
   get withoutTimeout(): ServiceSessionSettings {
-    return new ServiceSessionSettings({ schema: this.#options.schema });
+    const { schema, urlSchema } = this.#options;
+    return new ServiceSessionSettings({ schema, urlSchema });
   }
 
   /** The same settings with no other schema on the search path. */

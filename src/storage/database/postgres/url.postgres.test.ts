@@ -23,10 +23,40 @@ it('the tables are in the schema that the URL names, which is created if necessa
   }
 });
 
-it('a schema in the URL causes a warning behind a connection pooler', async () => {
-  const { place } = await removeAfterTest(startPgBouncer((await removeAfterTest(newPostgres())).place.url));
-  const db = await openTestDatabaseWithMigrations({ url: `${place.url}?schema=shop` }, []);
-  expect(db.warnings).toEqual([expect.stringContaining('behind a pooler in transaction mode')]);
+it('tenants keep their schemas behind a pooler that gives them one session', async () => {
+  const direct = (await removeAfterTest(newPostgres())).place.url;
+  const settings = ['pool_mode = transaction', 'default_pool_size = 1'];
+  const { url } = (await removeAfterTest(startPgBouncer(direct, settings))).place;
+
+  const tenants = new Map();
+  for (const schema of ['public', 'acme', 'bolt']) {
+    const list = ['CREATE TABLE notes (owner TEXT)'];
+    tenants.set(schema, await openTestDatabaseWithMigrations({ url: `${url}?schema=${schema}` }, list));
+  }
+  for (const [owner, db] of tenants) {
+    await db.insertInto('notes').values({ owner }).execute();
+    await db.exclusively((tx) => tx.insertInto('notes').values({ owner }).execute());
+    await selectRows(db, 'CREATE VIEW seen AS SELECT * FROM notes');
+  }
+
+  for (const [owner, db] of tenants) {
+    const reads = [db, db.replica()].map((each) => selectRows(each, 'SELECT * FROM seen'));
+    reads.push(db.connection().execute((one) => selectRows(one, 'SELECT * FROM notes')));
+    expect((await Promise.all(reads)).flat()).toEqual(Array(6).fill({ owner }));
+  }
+});
+
+it('builds an index concurrently in the schema that the URL names', async () => {
+  const { url } = (await removeAfterTest(newPostgres())).place;
+  const db = await openTestDatabaseWithMigrations({ url: `${url}?schema=shop&connection_limit=1` }, [
+    'CREATE TABLE notes (owner TEXT)',
+    { up: 'CREATE INDEX CONCURRENTLY by_owner ON notes (owner)', transaction: false },
+  ]);
+  await selectRows(db, 'VACUUM notes');
+  await selectRows(db, 'RESET ALL');
+
+  const select = "SELECT current_schema(), schemaname FROM pg_indexes WHERE indexname = 'by_owner'";
+  expect(await selectRows(db, select)).toEqual([{ current_schema: 'shop', schemaname: 'shop' }]);
 });
 
 it.each([

@@ -14,6 +14,7 @@ it.each([
   ['sslrootcert=system', 'sslmode=verify-full', {}],
   ['sslcert=ca.pem&sslaccept=strict', 'sslrootcert=ca.pem&sslmode=verify-full', { ignored: [] }],
   ['sslmode=require&sslaccept=accept_invalid_certs', 'sslmode=verify-full', { ignored: ['sslaccept'] }],
+  ['schema=a&pgbouncer=true', '', { schema: 'a', mayPrepare: false }],
   ['schema=public&pgbouncer=true&connection_limit=1', '', { schema: undefined, poolSize: 1, ignored: [] }],
   [
     'connect_timeout=15&pool_timeout=9&max=2',
@@ -47,12 +48,6 @@ it.each([
 it('an unknown sslmode verifies the certificate', () => {
   expect(parsePostgresUrlSettings(`${base}?sslmode=on`).connectionString).toBe(
     `${base}?sslmode=verify-full`,
-  );
-});
-
-it('a schema with pgbouncer=true is refused by name, without the password', () => {
-  expect(() => parsePostgresUrlSettings(`${base}?schema=a&pgbouncer=true`)).toThrow(
-    /^In DATABASE_URL, schema (?!.*hidden)/,
   );
 });
 

@@ -1,4 +1,4 @@
-import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
 
 /** The connection settings parsed from a single-host URL. */
 export interface PostgresUrlSettings {
@@ -44,7 +44,7 @@ const understood: Readonly<Record<string, RegExp>> = {
   supa: /./,
 };
 
-/** Interprets the parameters of libpq and Prisma. Throws `invalid_argument`, without showing the URL. */
+/** Interprets the parameters of libpq and Prisma. */
 export function parsePostgresUrlSettings(text: string, ignoresSchema = false): PostgresUrlSettings {
   const url = new URL(text);
   const given = new Map([...url.searchParams].filter(([, value]) => value !== ''));
@@ -52,11 +52,6 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
     Object.hasOwn(understood, name) && understood[name]?.test(given.get(name) ?? '') === true;
   const numberOf = (name: string) => (isUnderstood(name) ? Number(given.get(name)) : undefined);
   const schema = ignoresSchema ? undefined : schemaFromUrl(text);
-  if (schema !== undefined && given.get('pgbouncer') === 'true') {
-    throw invalid(
-      'schema is not supported with pgbouncer=true: set search_path on the database user instead',
-    );
-  }
   const kept = new Map([...given].filter(([name]) => passed.has(name) || name === 'sslmode'));
   const mayBePlaintext = translateTls(kept, given, given.get('host') ?? url.hostname);
   if (given.has('dbname')) url.pathname = `/${given.get('dbname')}`;
@@ -113,9 +108,6 @@ function translateTls(
   const isLocal = /^(localhost|127(\.\d+){3}|\[?::1\]?|(\/|%2f).*|)$/i.test(host);
   return (mode === 'prefer' || mode === 'allow') && (isLikeLibpq || isLocal);
 }
-
-const invalid = (text: string): HoldfastError =>
-  new HoldfastError('invalid_argument', `In DATABASE_URL, ${text}.`);
 
 /** Whether the server refused a connection because it was not encrypted. */
 export const isTlsRequiredError = (error: unknown): boolean =>

@@ -63,6 +63,8 @@ export class SqliteColumnTypeChecks {
   readonly #warn: WarnOnce;
   readonly #schemaVersion: StatementSync;
   #installedVersion: unknown;
+  /** Set if only the tables that this SQL names have their triggers. */
+  #installedFor: string | undefined;
 
   constructor(native: DatabaseSync, warn: WarnOnce) {
     this.#native = native;
@@ -75,15 +77,19 @@ export class SqliteColumnTypeChecks {
   }
 
   /** Whether the triggers match the current schema, which any process may have changed. */
-  get isCurrent(): boolean {
-    return this.#schemaVersion.all()[0]?.schema_version === this.#installedVersion;
+  areInstalledFor(writingSql: string | undefined): boolean {
+    const version = this.#schemaVersion.all()[0]?.schema_version;
+    return version === this.#installedVersion && writingSql === this.#installedFor;
   }
 
-  /** Must be called outside a transaction, whose rollback would remove the triggers. */
-  install(): void {
+  /**
+   * Must be called outside a transaction, whose rollback would remove the triggers. With `writingSql`, only
+   * the tables that it names get them, so that the cost of a migration does not grow with the schema.
+   */
+  install(writingSql: string | undefined): void {
     this.remove();
     const version = this.#schemaVersion.all()[0]?.schema_version;
-    const columns = this.#native.prepare(sqliteColumnsSql).all() as unknown as DatabaseColumnMetadata[];
+    const columns = this.#columnsNamedIn(writingSql);
     for (const [table, own] of Map.groupBy(columns, (column) => column.table)) {
       if (table === 'schema_versions') continue;
       for (const event of ['INSERT', 'UPDATE']) {
@@ -105,6 +111,14 @@ export class SqliteColumnTypeChecks {
       );
     }
     this.#installedVersion = version;
+    this.#installedFor = writingSql;
+  }
+
+  #columnsNamedIn(sql: string | undefined): DatabaseColumnMetadata[] {
+    if (sql === '') return [];
+
+    const select = `${sqliteColumnsSql} AND (?1 IS NULL OR instr(lower(?1), lower(t.name)))`;
+    return this.#native.prepare(select).all(sql ?? null) as unknown as DatabaseColumnMetadata[];
   }
 
   /** Removes the check triggers, because a trigger prevents dropping any column that it refers to. */

@@ -113,7 +113,8 @@ class SqliteEngine implements DatabaseEngine {
     return result;
   }
 
-  async begin({ kind, accessMode, isUrgent }: BeginTransactionOptions): Promise<TransactionSession> {
+  async begin(options: BeginTransactionOptions): Promise<TransactionSession> {
+    const { kind, accessMode, isUrgent, writingSql } = options;
     const writer = this.#writer;
     const isMigration = kind === 'migration' || kind === 'rebuild';
     const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
@@ -122,7 +123,7 @@ class SqliteEngine implements DatabaseEngine {
     await this.#takeLock(endMs, isUrgent);
     try {
       if (kind === 'rebuild') writer.native.exec('PRAGMA foreign_keys = OFF');
-      await this.#whenFree(() => (isReadOnly ? writer.exec('BEGIN') : this.#beginWrite()), endMs);
+      await this.#whenFree(() => (isReadOnly ? writer.exec('BEGIN') : this.#beginWrite(writingSql)), endMs);
       if (isReadOnly) writer.native.exec('PRAGMA query_only = ON');
       return this.#session(isReadOnly, kind);
     } catch (error) {
@@ -176,13 +177,13 @@ class SqliteEngine implements DatabaseEngine {
    * Begins a write. The column check triggers are certain to match the schema only while the database file's
    * write lock is held.
    */
-  #beginWrite(): void {
+  #beginWrite(writingSql: string | undefined): void {
     // An attempt that found the file busy may have got as far as BEGIN.
     if (this.#writer.native.isTransaction) this.#writer.exec('ROLLBACK');
     this.#writer.exec('BEGIN IMMEDIATE');
-    while (this.#checks?.isCurrent === false) {
+    while (this.#checks?.areInstalledFor(writingSql) === false) {
       this.#writer.exec('ROLLBACK');
-      this.#checks.install();
+      this.#checks.install(writingSql);
       this.#writer.exec('BEGIN IMMEDIATE');
     }
   }

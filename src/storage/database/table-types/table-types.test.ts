@@ -37,7 +37,7 @@ test('uses the names that the plugins give', async () => {
   const migrations = ['CREATE TABLE line_items (unit_price INTEGER PRIMARY KEY)'];
   const { source } = await generateTableTypes(
     'shop',
-    { migrations, plugins: [new CamelCasePlugin()] },
+    { migrations, plugins: [new CamelCasePlugin({ maintainNestedObjectKeys: true })] },
     { host: databaseTestHost },
   );
   expect(source).toContain('  lineItems: {\n    unitPrice: number;');
@@ -57,7 +57,7 @@ test('leaves out a column that no query could name, and does not type a list as 
   const typesWith = (options) =>
     generateTableTypes(
       'crm',
-      { migrations, plugins: [new CamelCasePlugin(options)] },
+      { migrations, plugins: [new CamelCasePlugin({ ...options, maintainNestedObjectKeys: true })] },
       { host: databaseTestHost },
     );
 

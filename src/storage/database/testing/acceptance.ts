@@ -70,7 +70,9 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
     });
 
     it('statements pass through plugins', async () => {
-      const db = await openNotesTestDatabase(await place(), { plugins: [new CamelCasePlugin()] });
+      const db = await openNotesTestDatabase(await place(), {
+        plugins: [new CamelCasePlugin({ maintainNestedObjectKeys: true })],
+      });
       const select = sql`SELECT 1 AS first_one`;
       expect((await db.exclusively((tx) => select.execute(tx))).rows).toEqual([{ firstOne: 1 }]);
     });

@@ -1,24 +1,29 @@
 import { CamelCasePlugin } from 'kysely';
-import { expect, it, vi } from 'vitest';
-import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { openDatabase } from '../index.ts';
+import { expect, it } from 'vitest';
+import { openTestDatabaseWithMigrations } from '../testing/open.ts';
+
+const open = (plugins) =>
+  openTestDatabaseWithMigrations({ file: ':memory:' }, ['CREATE TABLE pages (all_titles {json})'], {
+    plugins,
+  });
+
+it('refuses a CamelCasePlugin that does not say what becomes of the keys in JSON', async () => {
+  const plugin = new CamelCasePlugin({ underscoreBeforeDigits: true });
+  const db = await open([]);
+
+  await expect(open([plugin])).rejects.toThrow('maintainNestedObjectKeys: true');
+  expect(() => db.withPlugin(plugin)).toThrow('maintainNestedObjectKeys: true');
+});
 
 it.each([
-  ['{json}', false, 1],
-  ['{json}', true, 0],
-  ['TEXT', false, 0],
-])(
-  'a %s column with maintainNestedObjectKeys %s gives %i warnings',
-  async (type, maintainNestedObjectKeys, count) => {
-    const log = { warn: vi.fn() };
-    const schema = { owner: 'site', migrations: [`CREATE TABLE pages (titles ${type})`] };
-    const plugins = [new CamelCasePlugin({ maintainNestedObjectKeys })];
-    const database = await openDatabase(
-      { file: ':memory:' },
-      { host: nodeHost({ faultsAllowed: false }), log, schema, plugins },
-    );
-    await database.destroy();
+  [true, { en_us: 'Color' }],
+  [false, { enUs: 'Color' }],
+])('with maintainNestedObjectKeys: %s, JSON is read as %j', async (maintainNestedObjectKeys, allTitles) => {
+  const db = await open([new CamelCasePlugin({ maintainNestedObjectKeys })]);
+  await db
+    .insertInto('pages')
+    .values({ allTitles: { en_us: 'Color' } })
+    .execute();
 
-    expect(log.warn.mock.calls.filter(([text]) => text.includes('pages.titles'))).toHaveLength(count);
-  },
-);
+  expect(await db.selectFrom('pages').selectAll().execute()).toEqual([{ allTitles }]);
+});

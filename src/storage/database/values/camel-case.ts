@@ -1,26 +1,15 @@
 import type { CamelCasePluginOptions, KyselyPlugin } from 'kysely';
-import type { WarnOnce } from '../warnings.ts';
-import type { ColumnMetadataCache } from './catalog.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 
-/** Warns if `CamelCasePlugin` would rename the keys inside stored JSON when it is read. */
-export function warnOfRenamedJsonKeys(
-  plugins: readonly KyselyPlugin[],
-  catalog: ColumnMetadataCache,
-  warn: WarnOnce,
-): void {
-  if (!plugins.some(renamesNestedKeys)) return;
+/** By default `CamelCasePlugin` renames the keys inside JSON too, and two keys may then become one. */
+export function refuseImplicitJsonRenaming(plugin: KyselyPlugin): void {
+  // The application may have its own copy of Kysely, so the plugin is recognized by its members.
+  if (!('camelCase' in plugin && 'opt' in plugin)) return;
+  if ((plugin.opt as CamelCasePluginOptions).maintainNestedObjectKeys !== undefined) return;
 
-  const column = [...catalog.tables.values()].flat().find(({ type }) => type.includes('json'));
-  if (column === undefined) return;
-
-  warn(
-    `CamelCasePlugin renames the keys inside JSON values, such as those of ${column.table}.${column.name}: ` +
-      'write new CamelCasePlugin({ maintainNestedObjectKeys: true }).',
+  throw new HoldfastError(
+    'invalid_argument',
+    'CamelCasePlugin would rename the keys inside JSON values, which can lose some of them. Write new ' +
+      'CamelCasePlugin({ maintainNestedObjectKeys: true }), or false if your code reads the renamed keys.',
   );
-}
-
-/** The application may have its own copy of Kysely, so the plugin is recognized by its members. */
-function renamesNestedKeys(plugin: KyselyPlugin): boolean {
-  if (!('camelCase' in plugin && 'opt' in plugin)) return false;
-  return !(plugin.opt as CamelCasePluginOptions).maintainNestedObjectKeys;
 }

@@ -42,7 +42,9 @@ it.each([
 it.each(['BOOLEAN', 'TIMESTAMP', 'JSONB', 'BLOB', 'NUMERIC(9,2)', 'REAL', 'SERIAL', 'CHAR(2)', 'UUID'])(
   'a column of type %s is warned about',
   async (type) => {
-    const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [`CREATE TABLE t (c ${type})`]);
+    const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
+      `CREATE TABLE t (c ${type}) -- holdfast: run`,
+    ]);
     await selectRows(db, 'INSERT INTO t VALUES (NULL)');
     expect(db.warnings).toEqual([expect.stringContaining(`t.c is ${type}`)]);
   },

@@ -222,8 +222,27 @@ it('the differences that the guide lists are real, and each is warned about', as
   }
 });
 
+it('the items of a NUMERIC[] are numbers, and an error if that would lose digits', async () => {
+  const [, db] = await both([]);
+  const select = (items) => selectRows(db, `SELECT '${items}'::numeric[] AS items`);
+
+  expect(await select('{{0.10,NULL},{-1200,0.0000001}}')).toEqual([
+    {
+      items: [
+        [0.1, null],
+        [-1200, 1e-7],
+      ],
+    },
+  ]);
+  for (const item of ['1.123456789012345678', '9007199254740993', '1e400']) {
+    await expect(select(`{${item}}`)).rejects.toThrow('cast the NUMERIC[] to TEXT[]');
+  }
+});
+
 it('decimals and JSONB columns on PostgreSQL keep their meaning', async () => {
-  const [, db] = await both(['CREATE TABLE old (price NUMERIC(20, 2), cents BIGINT, data JSONB)']);
+  const [, db] = await both([
+    'CREATE TABLE old (price NUMERIC(20, 2), cents BIGINT, data JSONB) -- holdfast: run',
+  ]);
   const rows = [
     { price: '123456789012345678.10', cents: 2 ** 52, data: '{"a":1}' },
     { price: '1', cents: 2 ** 52, data: [] },
@@ -253,7 +272,7 @@ it.each([
   ['TEXT', 'a\0b', 'a\0b', 'error'],
   ['{id}', 9, 9, 'error'],
 ])('a column of type %s stores %j differently, with a warning', async (type, value, ...expected) => {
-  const databases = await both([`CREATE TABLE t (c ${type})`]);
+  const databases = await both([`CREATE TABLE t (c ${type}) -- holdfast: run`]);
   const store = (db) =>
     db
       .insertInto('t')
@@ -270,8 +289,8 @@ it.each([
 
 it('the type of a computed value depends only on its own expression', async () => {
   const [, db] = await both([
-    'CREATE TABLE lines (units BIGINT, price NUMERIC(9, 2))',
-    'CREATE TABLE stock (units NUMERIC(9, 1))',
+    'CREATE TABLE lines (units BIGINT, price NUMERIC(9, 2)) -- holdfast: run',
+    'CREATE TABLE stock (units NUMERIC(9, 1)) -- holdfast: run',
     'INSERT INTO lines VALUES (2, 1.25), (3, 0.25)',
     'INSERT INTO stock VALUES (1.5)',
   ]);

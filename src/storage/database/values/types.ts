@@ -22,6 +22,30 @@ export const columnTypePlaceholders = {
 
 const placeholder = new RegExp(`\\{(${Object.keys(columnTypePlaceholders).join('|')})\\}`, 'g');
 
+const currentTime = /(?:current_timestamp\b(?:\(\d\))?|now\s*\(\s*\)|datetime\s*\(\s*'now'\s*\))/.source;
+const parenthesized = String.raw`\((?:[^()]|\([^()]*\))*\)`;
+
+/** Captures the definition of a `{timestamp}` column up to its default, if that is the current time. */
+const currentTimeDefault = new RegExp(
+  String.raw`(\{timestamp\}(?:[^,()]|${parenthesized})*?\bdefault\b\s*)` +
+    String.raw`(?:${currentTime}|\(\s*${currentTime}\s*\))`,
+  'gi',
+);
+
+/** SQLite has no `now()`, and writes `CURRENT_TIMESTAMP` in a format that a `{timestamp}` refuses. */
+function withNowAsDefault(sql: string): string {
+  if (!sql.includes('{timestamp}')) return sql;
+
+  const code = mapSqlSegments(sql, String, (text) => (text === "'now'" ? text : ' '.repeat(text.length)));
+  let result = '';
+  let start = 0;
+  for (const { 0: whole, 1: beforeDefault = '', index } of code.matchAll(currentTimeDefault)) {
+    result += `${sql.slice(start, index + beforeDefault.length).replace(/(?<=\w)$/, ' ')}{now}`;
+    start = index + whole.length;
+  }
+  return result + sql.slice(start);
+}
+
 /** Replaces the placeholders in the code of a statement. Strings keep their text. */
 export function expandTypePlaceholders(sql: string, system: 'sqlite' | 'postgresql'): string {
   const inCode = (code: string): string =>
@@ -31,7 +55,7 @@ export function expandTypePlaceholders(sql: string, system: 'sqlite' | 'postgres
     );
   // The body of a DO block or a function is quoted, but it is code.
   const hasBody = /^\s*(do|create\s+(or\s+replace\s+)?(function|procedure))\b/i.test(sql);
-  return mapSqlSegments(sql, inCode, (text) =>
+  return mapSqlSegments(withNowAsDefault(sql), inCode, (text) =>
     hasBody && text.startsWith('$') ? `$${mapSqlSegments(text.slice(1, -1), inCode)}$` : text,
   );
 }

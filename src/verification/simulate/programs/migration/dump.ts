@@ -1,4 +1,5 @@
 import {
+  nestedCommentRefusalOf,
   readMigrationFile,
   splitSqlStatements,
   stripSqlLiteralsAndComments,
@@ -34,7 +35,7 @@ export function readDump(file: string): DumpStatement[] {
     return statement;
   });
 
-  const { script = '', refusal } = readMigrationFile({
+  const { script = '', refusal = nestedCommentRefusalOf(script, text) } = readMigrationFile({
     text: withoutRows.replace(psqlCommand, ''),
     isWhole: false,
   });

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { sortedByKey, versionKeyOf } from '../file-names.ts';
 import { lenientTextOf } from '../file-text.ts';
 import type { MigrationFolderLayout } from '../layout.ts';
-import { type FormerMigration, migrationChecksumOf } from '../list.ts';
-import { migrationStatementsOf } from '../script.ts';
+import type { FormerMigration } from '../list.ts';
+import { formerChecksumOf } from './former-splitting.ts';
 import { formerDownMarker } from './sections.ts';
 
 const leadingVersion = /^V?(\d+(?:[._]\d+(?=[._]))*)/;
@@ -22,8 +22,7 @@ export function formerReadingOf(folder: string, layout: MigrationFolderLayout): 
   const files = layout.hasJournal ? layout.files : numberedIn(folder);
   return files.map(({ file }) => {
     const text = lenientTextOf(readFileSync(file));
-    const statements = migrationStatementsOf(formerScriptOf(text));
-    return { file, checksum: migrationChecksumOf(statements) };
+    return { file, checksum: formerChecksumOf(formerScriptOf(text)) };
   });
 }
 

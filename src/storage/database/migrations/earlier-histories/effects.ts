@@ -3,7 +3,8 @@
  * only the beginnings of statements, so its result never drops a statement without a second sign.
  */
 import { stripSqlLiteralsAndComments } from '../../sql-text.ts';
-import { splitSqlStatements } from '../script.ts';
+import { splitSqlStatements } from '../statements.ts';
+import { wasStatementOpen } from './former-splitting.ts';
 
 /** From the effect that is least like an undo to the one that is most like it. */
 const effects = ['nothing', 'creates', 'inserts', 'changes', 'removes', 'undoes'] as const;
@@ -168,7 +169,7 @@ const unqualified = (name: string): string => name.replace(/^(public|main)\./, '
 
 function statementsOf(script: string): Statement[] {
   let end = 0;
-  return splitSqlStatements(script).map((text) => {
+  return splitSqlStatements(script, wasStatementOpen).map((text) => {
     const index = script.indexOf(text, end);
     end = index + text.length;
 

@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { stripSqlLiteralsAndComments } from '../../sql-text.ts';
 import { scriptNameOf, versionKeyOf } from '../file-names.ts';
 import { lenientTextOf } from '../file-text.ts';
-import { type EarlierTreatment, migrationChecksumOf } from '../list.ts';
+import type { EarlierTreatment } from '../list.ts';
 import type { FileToRead, Reading } from '../reading.ts';
 import { migrationStatementsOf } from '../script.ts';
 import { hasStatements } from '../sections.ts';
 import { endsInUndoWord } from '../undo-names.ts';
 import { type Direction, ScriptDirections } from './directions.ts';
 import { formerScriptOf, wasFormerlySkipped } from './former-reading.ts';
+import { formerChecksumOf } from './former-splitting.ts';
 import { upSectionsOf } from './sections.ts';
 
 export interface EarlierNameReadings {
@@ -40,7 +41,7 @@ export function earlierNameReaderOf(
 }
 
 const checksumOf = (script: string | undefined): string | undefined =>
-  script === undefined ? undefined : migrationChecksumOf(migrationStatementsOf(script));
+  script === undefined ? undefined : formerChecksumOf(script);
 
 const runsTheSame = (a: string | undefined, b: string | undefined): boolean =>
   a === b || checksumOf(a) === checksumOf(b);

@@ -1,0 +1,67 @@
+/** Keeps a setting, such as a tenant or a role, from reaching the next user of a pooled connection. */
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { SqlStatement } from '../engine.ts';
+import { changesSchema, type StatementClassification } from '../operation.ts';
+import { mapSqlSegments } from '../sql-text.ts';
+
+const localSet = /^\s*set\s+(local|transaction|constraints)\s/i;
+
+/** Matches the words that SET LOCAL takes the place of. */
+const setCommand = /^\s*set\b(\s+session(?=\s)(?!\s+(authorization|characteristics)\s))?/i;
+
+const setConfigCall = /(?<![\w.])(pg_catalog\.)?set_config\s*\(/gi;
+
+/**
+ * Returns the statement with each setting limited to the transaction. Throws for a setting of the session
+ * outside a transaction.
+ */
+export function withoutSessionChanges(
+  statement: SqlStatement,
+  { name }: StatementClassification,
+  isInTransaction: boolean,
+): SqlStatement {
+  const mayChangeSession = name === 'OTHER' || (!changesSchema(name) && /set_config/i.test(statement.sql));
+  if (!mayChangeSession) return statement;
+
+  const code = mapSqlSegments(statement.sql, String, (text) => ' '.repeat(text.length));
+  const sql = withLocalSet(statement.sql, code) ?? withLocalSetConfig(statement, code);
+  if (sql === statement.sql) return statement;
+  if (isInTransaction) return { ...statement, sql };
+
+  throw new HoldfastError(
+    'internal',
+    'Outside a transaction, SET and set_config would change a connection that others share: ' +
+      'run the statement in transaction(), or in connection().',
+  );
+}
+
+function withLocalSet(sql: string, code: string): string | undefined {
+  if (localSet.test(code)) return sql;
+
+  const [words] = setCommand.exec(code) ?? [];
+  return words && `SET LOCAL${sql.slice(words.length)}`;
+}
+
+/** The last argument of `set_config` makes it local. That may be any expression, so it is extended. */
+function withLocalSetConfig({ sql, parameters }: SqlStatement, code: string): string {
+  const isLocal = (end: number): boolean => {
+    const [, last, position] = /,\s*(true|\$(\d+))\s*$/i.exec(code.slice(0, end)) ?? [];
+    return position === undefined ? last !== undefined : parameters[Number(position) - 1] === true;
+  };
+
+  const ends = [...code.matchAll(setConfigCall)]
+    .flatMap(({ 0: start, index }) => closingIndexOf(code, index + start.length) ?? [])
+    .filter((end) => !isLocal(end))
+    .sort((a, b) => b - a);
+  return ends.reduce((text, end) => `${text.slice(0, end)} OR true${text.slice(end)}`, sql);
+}
+
+/** Finds the parenthesis that closes the one before `start`. */
+function closingIndexOf(code: string, start: number): number | undefined {
+  let depth = 1;
+  for (const { 0: token, index } of code.slice(start).matchAll(/[()]/g)) {
+    depth += token === '(' ? 1 : -1;
+    if (depth === 0) return start + index;
+  }
+  return undefined;
+}

@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest';
+import { sql } from '../index.ts';
+import { openTestDatabaseWithMigrations, selectRows } from '../testing/open.ts';
+
+const tables = [
+  'CREATE TABLE links (token TEXT, ends {timestamp})',
+  'CREATE TABLE native (token TEXT, ends TEXT)',
+  'CREATE VIEW recent AS SELECT ends AS until FROM links',
+  "INSERT INTO native VALUES ('old', datetime('now', '-1 minute')), ('new', datetime('now', '+1 hour'))",
+];
+const open = (...more) => openTestDatabaseWithMigrations({ file: ':memory:' }, [...tables, ...more]);
+
+it.each([
+  'SELECT * FROM links WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM "links" WHERE "links"."ends"<=(current_timestamp)',
+  "SELECT * FROM links l WHERE datetime('now', printf('-%d days', 1)) < l.ends",
+  "SELECT * FROM links WHERE `ends` = (SELECT datetime('now'))",
+  "SELECT * FROM links WHERE ends BETWEEN '2020' AND CURRENT_TIMESTAMP",
+  "SELECT * FROM links WHERE CURRENT_TIMESTAMP NOT BETWEEN '2020' AND ends",
+  'SELECT * FROM recent WHERE until > CURRENT_TIMESTAMP',
+  'DELETE FROM links WHERE ends < CURRENT_TIMESTAMP',
+  "UPDATE links SET token = '' WHERE ends < CURRENT_TIMESTAMP",
+])('refuses %s', async (text) => {
+  const db = await open();
+
+  await expect(selectRows(db, text)).rejects.toThrow(/\.(ends|until) holds ISO times/);
+  await expect(db.transaction().execute((tx) => selectRows(tx, text))).rejects.toThrow('CURRENT_TIMESTAMP');
+});
+
+it.each([
+  "SELECT token FROM links WHERE datetime(ends) > datetime('now')",
+  "SELECT token FROM links WHERE CURRENT_TIMESTAMP < datetime(links.ends) AND token <> 'ends > datetime()'",
+  'SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT token FROM native n JOIN links USING (token) WHERE n.ends > CURRENT_TIMESTAMP',
+  "UPDATE native SET ends = CURRENT_TIMESTAMP WHERE token IN (SELECT token FROM links) AND token = 'new' " +
+    'RETURNING token',
+])('finds the link that has not expired with %s', async (text) => {
+  const db = await open();
+  const link = (token, aheadMs) => ({ token, ends: new Date(Date.now() + aheadMs) });
+  await db
+    .insertInto('links')
+    .values([link('old', -60_000), link('new', 3_600_000)])
+    .execute();
+
+  expect(await selectRows(db, text)).toEqual([{ token: 'new' }]);
+});
+
+it('refuses a column of another type as soon as a Date is stored in it', async () => {
+  const db = await open();
+  const select = 'SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP';
+  expect(await selectRows(db, select)).toHaveLength(1);
+
+  await sql`INSERT INTO native VALUES ('iso', ${new Date()})`.execute(db);
+  await expect(selectRows(db, select)).rejects.toThrow('native.ends holds ISO times');
+});
+
+it('refuses such a migration, unless it is marked to run', async () => {
+  const purge = 'DELETE FROM links WHERE ends < CURRENT_TIMESTAMP';
+
+  await expect(open(purge)).rejects.toThrow(/Migration 5 .* holds ISO times/);
+  expect(await (await open(`-- holdfast: run\n${purge}`)).schemaVersion('test')).toBe(5);
+});

@@ -1,0 +1,117 @@
+/**
+ * SQLite compares times as text. Holdfast writes `2030-01-02T03:04:05.000Z`, and SQLite's functions write
+ * `2030-01-02 03:04:05`, so on any one day all of Holdfast's times count as later.
+ */
+import type { Clock } from '../../../foundation/host/index.ts';
+import type { SqlStatement, StatementResult } from '../engine.ts';
+import { limits } from '../limits.ts';
+import { quoteIdentifier, stripSqlLiteralsAndComments } from '../sql-text.ts';
+import { columnTypePlaceholders, isTimestampText } from '../values/types.ts';
+
+type Send = (statement: SqlStatement) => Promise<StatementResult>;
+
+interface ColumnRow {
+  readonly table: string;
+  readonly name: string;
+  readonly type: string;
+}
+
+const mentionsSqliteTime = /current_timestamp|datetime\s*\(/i;
+
+/** Refuses a statement that compares a column in Holdfast's format with a time in SQLite's. */
+export class TimeComparisonGuard {
+  readonly #clock: Clock;
+  /** When each accepted statement is checked again. A check may scan a table, so it is not done each time. */
+  readonly #acceptedUntilMs = new Map<string, number>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Takes a statement with its bound parameters. Returns undefined if there is nothing to wait for. */
+  check(statement: SqlStatement, send: Send): Promise<void> | undefined {
+    const { sql } = statement;
+    const isAccepted = (): boolean => this.#clock.nowMs() < (this.#acceptedUntilMs.get(sql) ?? -Infinity);
+    return mentionsSqliteTime.test(sql) && !isAccepted() ? this.#checkColumns(sql, send) : undefined;
+  }
+
+  /** Makes the next checks look at the tables again, if a write may have stored Holdfast's format. */
+  noteWrite({ sql, parameters }: SqlStatement): void {
+    if (this.#acceptedUntilMs.size === 0) return;
+    if (parameters.some(isTimestampText) || /T(\d\d|%H):|timestamp_text/.test(sql))
+      this.#acceptedUntilMs.clear();
+  }
+
+  async #checkColumns(sql: string, send: Send): Promise<void> {
+    const outline = stripSqlLiteralsAndComments(sql).replaceAll(/[`[\]]/g, '');
+
+    for (const reference of comparedColumnsOf(outline)) {
+      for (const column of await columnsOf(reference, outline, send)) {
+        if (await hasHoldfastFormat(column, send)) throw comparisonError(column);
+      }
+    }
+
+    if (this.#acceptedUntilMs.size >= limits.checkedStatementsMax) this.#acceptedUntilMs.clear();
+    this.#acceptedUntilMs.set(sql, this.#clock.nowMs() + limits.timeComparisonRecheckMs);
+  }
+}
+
+const sqliteTime = /\bcurrent_timestamp\b|\bdatetime ?\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)/g;
+
+// In these patterns, § stands for a time in SQLite's format.
+const column = String.raw`(?<![\w.])((?:\w+\.)*[a-z_]\w*)(?![\w.]| ?\()`;
+const operator = ' ?(?:[<>!=]=|<>|[<>=]| is(?: not)? | (?:not )?between ) ?';
+const firstBound = ' (?:not )?between (?:(?! and ).)* and ';
+const comparisons = [
+  `${column}(?:${operator}|${firstBound})§`,
+  `§${operator}${column}`,
+  `§${firstBound}${column}`,
+].map((source) => new RegExp(source, 'g'));
+
+/** Returns the bare columns, with their qualifiers, that a statement compares with SQLite's times. */
+function comparedColumnsOf(outline: string): Set<string> {
+  const marked = outline
+    .replaceAll(sqliteTime, '§')
+    .replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§')
+    // An assignment is no comparison.
+    .replaceAll(/(\bset|,) ?\w+ ?= ?§/g, '$1');
+
+  const matches = comparisons.flatMap((pattern) => [...marked.matchAll(pattern)]);
+  return new Set(matches.flatMap(([, reference]) => reference ?? []));
+}
+
+/** Finds the columns that a reference may mean, among the tables and views that the statement names. */
+async function columnsOf(reference: string, outline: string, send: Send): Promise<readonly ColumnRow[]> {
+  const [name, qualifier] = reference.split('.').reverse();
+  const { rows } = await send({
+    sql: `SELECT t.name AS "table", c.name, lower(c.type) AS type
+      FROM sqlite_master t, pragma_table_xinfo(t.name) c
+      WHERE t.type IN ('table', 'view') AND lower(t.name) IN (SELECT value FROM json_each(?))
+        AND lower(c.name) = ?`,
+    parameters: [JSON.stringify(outline.match(/\w+/g)), name],
+  });
+  const columns = rows as readonly ColumnRow[];
+
+  const isQualifiedBy = ({ table }: ColumnRow): boolean =>
+    table.toLowerCase() === qualifier || new RegExp(`\\b${table} (as )?${qualifier}\\b`, 'i').test(outline);
+  const qualified = qualifier === undefined ? [] : columns.filter(isQualifiedBy);
+  return qualified.length > 0 ? qualified : columns;
+}
+
+async function hasHoldfastFormat({ table, name, type }: ColumnRow, send: Send): Promise<boolean> {
+  if (type === columnTypePlaceholders.timestamp.sqlite) return true;
+
+  const isIsoText = `${quoteIdentifier(name)} GLOB '????-??-??T??:??:??.???Z'`;
+  const { rows } = await send({
+    sql: `SELECT 1 FROM ${quoteIdentifier(table)} WHERE ${isIsoText} LIMIT 1`,
+    parameters: [],
+  });
+  return rows.length > 0;
+}
+
+const comparisonError = ({ table, name }: ColumnRow): Error =>
+  new Error(
+    `${table}.${name} holds ISO times, which SQLite compares wrongly with CURRENT_TIMESTAMP ` +
+      `and datetime(). Compare it with a Date parameter, or write datetime(${name}). ` +
+      'In a migration that a database has applied, add the line "-- holdfast: run".',
+  );
