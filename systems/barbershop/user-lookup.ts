@@ -13,8 +13,8 @@ export interface ChatUser {
   readonly userType: string;
   /** Tokens that name another session are invalid. */
   readonly session: number;
-  /** The shop's mode when the user was looked up. An authen of release 0.5.0 does not report it. */
-  readonly shopMode?: ShopMode | undefined;
+  /** The shop's mode when the user was looked up. */
+  readonly shopMode: ShopMode;
 }
 
 /** Undefined for a user that does not exist. Rejects with `unavailable` if the lookup fails. */
@@ -37,7 +37,7 @@ export function createGrpcUserLookup({ calls, env }: Pick<ServiceContext, 'calls
         lastName,
         userType,
         session,
-        shopMode: ShopMode.options.find((mode) => mode === shopMode),
+        shopMode: ShopMode.parse(shopMode),
       };
     } catch (error) {
       if (error instanceof HoldfastError && error.code === 'not_found') return undefined;

@@ -101,7 +101,7 @@ async function underLoad(count) {
 }
 
 beforeAll(async () => {
-  roots.old = checkOutRelease('0b06e541', folder, ['--omit=dev', '--ignore-scripts', '--prefer-offline']);
+  roots.old = checkOutRelease(folder, ['--omit=dev', '--ignore-scripts', '--prefer-offline']);
   for (const [version, root] of Object.entries(roots)) {
     const project = join(folder, version);
     fs.cpSync(join(roots.old, 'templates'), project, { recursive: true });
@@ -120,7 +120,7 @@ afterAll(async () => {
   await fs.promises.rm(folder, { recursive: true });
 }, 120_000);
 
-it('a rolling upgrade from 0b06e541 on PostgreSQL loses no order, payment or event', async () => {
+it('a rolling upgrade from 0.10.0 on PostgreSQL loses no order, payment or event', async () => {
   onTestFinished(({ task }) => {
     if (task.result?.state !== 'fail') return;
     for (const [name, { lines }] of Object.entries(running)) console.log(name, lines.slice(-8));

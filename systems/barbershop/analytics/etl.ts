@@ -1,7 +1,6 @@
 import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
 import type { EtlRunResult } from '../contracts/warehouse.ts';
-import type { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { EtlExtractor, type ExtractorContext } from './extractor.ts';
 import { etlSources } from './sources.ts';
 import type { EtlCheckpoint } from './warehouse/warehouse.ts';
@@ -10,7 +9,6 @@ import type { WarehouseClient } from './warehouse-client.ts';
 export interface EtlDependencies {
   readonly warehouse: WarehouseClient;
   readonly checkpoints: ReadonlyMap<string, EtlCheckpoint>;
-  readonly gate: RollingUpgradeGate;
 }
 
 /** Runs the extractors at the start and on request, one run at a time. */
@@ -99,11 +97,10 @@ export class EtlPipeline {
   }
 
   async #runOnce(rebuilds: boolean): Promise<EtlRunResult> {
-    const { warehouse, gate } = this.#parts;
+    const { warehouse } = this.#parts;
     const startMs = Math.floor(this.#context.host.clock.wallMs());
     this.#rowsBefore = this.#rows;
     for (const extractor of this.#extractors) extractor.share = 0;
-    await gate.require('The ETL');
     const problems: string[] = [];
     const loaded: EtlExtractor[] = [];
     await Promise.all(

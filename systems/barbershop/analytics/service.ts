@@ -5,7 +5,6 @@ import { AnalyticsApi, BarberMetrics, BarberMetricsRow } from '../contracts/anal
 import { toCsvDownload } from '../contracts/files/csv.ts';
 import { detailErrorBody, handleStatusRequest } from '../responses.ts';
 import { type AuthenticatedCaller, isOfManagedAccount, openIdentityVerifier } from '../tokens.ts';
-import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { createGrpcUserLookup } from '../user-lookup.ts';
 import { EtlPipeline } from './etl.ts';
 import { addEtlAdminRoutes } from './internal-routes.ts';
@@ -25,10 +24,9 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
       booking: {},
     },
     start: (context) => openAnalytics(context, context.config.WAREHOUSE_MEMORY_MB),
-    async stop({ identities, warehouse, gate, etl }) {
+    async stop({ identities, warehouse, etl }) {
       await etl.close();
       identities.close();
-      gate.close();
       await warehouse.close();
     },
     authenticate: ({ headers }, { state: { identities } }): Promise<AuthenticatedCaller> =>
@@ -84,8 +82,7 @@ async function openAnalytics(context: ServiceContext, memoryMb: number) {
     holder: async (token, isDirect) => (isDirect || isOfManagedAccount(token) ? check(token.id) : token),
   });
   const { warehouse, checkpoints } = await WarehouseClient.open({ file, memoryMb }, context.host);
-  const gate = new RollingUpgradeGate(context.discovery);
-  const etl = new EtlPipeline({ warehouse, checkpoints, gate }, context);
+  const etl = new EtlPipeline({ warehouse, checkpoints }, context);
   context.onDrain(() => void etl.close());
-  return { identities, warehouse, gate, etl };
+  return { identities, warehouse, etl };
 }

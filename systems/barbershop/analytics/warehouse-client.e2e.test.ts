@@ -60,7 +60,7 @@ function startEtl({ warehouse, checkpoints, host }, events) {
   };
   const calls = { request: async (service, sent) => ({ status: 200, json: () => respond(service, sent) }) };
   const context = { env: {}, host, calls, log: { info() {}, warn() {} } };
-  const etl = new EtlPipeline({ warehouse, checkpoints, gate: { require: async () => {} } }, context);
+  const etl = new EtlPipeline({ warehouse, checkpoints }, context);
   onTestFinished(() => etl.close());
   return etl;
 }

@@ -14,7 +14,7 @@ import { mailJobOptions } from '../mail/send.ts';
 import { mailVariables } from '../mail/settings.ts';
 import { detailErrorBody } from '../responses.ts';
 import { isOwner } from '../tokens.ts';
-import { rollingUpgradeCapabilities } from '../upgrade/gate.ts';
+import { rollingUpgradeCapabilities } from '../capabilities.ts';
 import { addGrantAdminRoute } from './admin-route.ts';
 import { type AuthenContext, type AuthenStartContext, createAuthenComponents } from './authen.ts';
 import { addUserChangeFeedRoutes } from './change-routes.ts';

@@ -16,7 +16,6 @@ import {
   isUnauthenticatedError,
   openIdentityVerifier,
 } from '../tokens.ts';
-import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { createGrpcUserLookup } from '../user-lookup.ts';
 import { storeAccount } from './actions/accounts.ts';
 import {
@@ -64,7 +63,7 @@ import { bookingVariables, requireNumberInTexts } from './variables.ts';
 async function start(
   context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard' | 'config'>,
 ): Promise<BookingState> {
-  const { database, guard, discovery, config, log } = context;
+  const { database, guard, config, log } = context;
   requireNumberInTexts(config);
   await warnOfExposedPassword(config, log);
   await ensureShopIdentity(database);
@@ -78,14 +77,12 @@ async function start(
       return isDirect || isOfManagedAccount(token) ? check(token.id) : token;
     },
   });
-  const gate = new RollingUpgradeGate(discovery);
 
   async function close(): Promise<void> {
     identities.close();
-    gate.close();
     await scrubBeforeStop(context);
   }
-  return { check, identities, gate, fallbackMode: undefined, untrustedProxy: undefined, close };
+  return { check, identities, fallbackMode: undefined, untrustedProxy: undefined, close };
 }
 
 async function authenticate(

@@ -5,7 +5,6 @@ import { z } from 'zod';
 import { UrlIdSchema, urlParameterSchema } from '../contracts/schemas.ts';
 import { limits } from '../limits.ts';
 import { lastOwnerError } from '../responses.ts';
-import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { UserDeletion } from './wire.ts';
 
 const now = defineTwoPhaseCommit('delete-account', {
@@ -32,9 +31,6 @@ const Query = z.object({
 
 const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';
 
-/** `RollingUpgradeGate` watches the registry for as long as the coordinator runs. */
-let gate: RollingUpgradeGate | undefined;
-
 /** `DELETE /accounts/:id`, which the gateway coordinates. */
 export default defineTransactionRoute({
   transactions: [now, later],
@@ -46,8 +42,6 @@ export default defineTransactionRoute({
       throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
     const userId = UrlIdSchema.parse(params.id);
     if (userId === 0) throw new HoldfastError('not_found', 'User not found.');
-    gate ??= new RollingUpgradeGate(context.discovery);
-    await gate.require('Account deletion');
     const by = isLab ? undefined : { id: Number(user?.id), session: user?.claims.session };
     const { mode, grace_s: grace } = Query.parse(query);
     if (mode === 'saga') {

@@ -65,8 +65,7 @@ async function admissionOfCaller(
   roster: Roster,
   context: CustomerContext,
 ): Promise<Admission> {
-  const { user, authen, config, state } = context;
-  await state.gate.require('Booking');
+  const { user, authen, config } = context;
 
   if (user !== undefined) {
     if (user.userType !== 'customer') throw permissionDeniedError();

@@ -7,7 +7,6 @@ import type { BookingApi } from '../../contracts/booking.ts';
 import type { BookingWithTransferApi } from '../../contracts/transfer.ts';
 import type { MailSettings } from '../../mail/settings.ts';
 import type { AuthenticatedCaller, IdentityVerifier } from '../../tokens.ts';
-import type { RollingUpgradeGate } from '../../upgrade/gate.ts';
 import type { UserLookup } from '../../user-lookup.ts';
 import type { BookingTables } from '../store/schema.ts';
 import type { bookingVariables } from '../variables.ts';
@@ -16,7 +15,6 @@ import type { BookingSagaClients, bookingSagas } from './sagas.ts';
 export interface BookingState {
   readonly check: UserLookup;
   readonly identities: IdentityVerifier<AuthenticatedCaller>;
-  readonly gate: RollingUpgradeGate;
   /** The mode that authen last reported. Only `roster.ts` uses it, when authen reports none. */
   fallbackMode: ShopMode | undefined;
   /** The last peer that has forwarded a request to this instance without being trusted. */

@@ -54,9 +54,8 @@ export const slotHandlers = {
   },
 
   async book({ employee_id: employeeId, starts_at: startsAt }, context) {
-    const { database, guard, sagas, state, user, response } = context;
+    const { database, guard, sagas, user, response } = context;
     const startsAtMs = Date.parse(startsAt);
-    await state.gate.require('Booking');
 
     async function place(
       from: BookingDatabaseReader,

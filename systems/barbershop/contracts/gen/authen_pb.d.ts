@@ -56,7 +56,7 @@ export declare type CheckReply = Message<"barbershop.authen.v1.CheckReply"> & {
   session: number;
 
   /**
-   * The shop's mode: open or managed. Releases up to 0.5.0 leave it empty.
+   * The shop's mode: open or managed.
    *
    * @generated from field: string shop_mode = 5;
    */
