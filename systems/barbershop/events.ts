@@ -22,7 +22,7 @@ export const UserTypeChanged = defineEvent(
 );
 export const BarberRated = defineEvent(
   'authen.barber-rated',
-  z.object({ ...ofUser, ratingTenths: z.int() }),
+  z.object({ ...ofUser, ratingTenths: z.int(), isOwner: z.boolean().optional() }),
   byUser,
 );
 /** With `needsScrub`, the warehouse may have the user's name, and must leave no trace of it in its file. */

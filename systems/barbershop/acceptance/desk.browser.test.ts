@@ -111,7 +111,7 @@ it('springs back from a taken time, from Escape, and from a time that is taken m
   await open(`/calendar?date=${shop.date(2)}`);
   const ghostGoes = () => owner.page.locator('.ghost').waitFor({ state: 'detached' });
 
-  await drag(entryOf('Bea'), { minutes: 45 }, () => owner.sees('10:45 – 11:15 · Taken'));
+  await drag(entryOf('Bea'), { minutes: 43 }, () => owner.sees('10:45 – 11:15 · Taken'));
   await ghostGoes();
   await owner.inspect('refused', 'That time is taken: Cal, 11:00 – 11:30.');
   await owner.press('Next day');

@@ -30,3 +30,24 @@ it('after a source has lost events, loads those now at their positions and rerea
   ]);
   expect(warnings).toEqual([expect.stringContaining('lost 1 events')]);
 });
+
+it('reads the tables once more for a warehouse that has loaded an earlier version of them', async () => {
+  const request = async (_, { path, json }) => {
+    const feed =
+      json === undefined ? { log: { head: 1 } } : { stream: 's', next: 1, missed: 0, events: [] };
+    return { status: 200, json: () => (path.includes('export') ? { rows: [], lastId: 0 } : feed) };
+  };
+  const context = { env: {}, host: { clock: { nowMs: () => 0 } }, calls: { request } };
+  const checkpoints = [{ cursor: { stream: 's', position: 1 }, backfill: { tables: [] } }];
+  const firstStatements = [];
+  async function call(_, _batch, { checkpoint }, first) {
+    checkpoints.push(checkpoint);
+    firstStatements.push(first);
+  }
+
+  for (let start = 0; start < 2; start++) {
+    const extractor = new EtlExtractor(etlSources[0], { call }, checkpoints.at(-1), context);
+    await extractor.catchUp(new AbortController().signal);
+  }
+  expect(firstStatements.filter(Boolean)).toEqual(['TRUNCATE dim_barber']);
+});

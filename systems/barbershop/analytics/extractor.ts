@@ -44,7 +44,11 @@ export class EtlExtractor {
     this.#warehouse = warehouse;
     this.#context = context;
     this.#feed = openFeed('warehouse', source.events, context);
+
+    const { backfill, exportVersion } = this.#beginning;
     this.#checkpoint = saved ?? this.#beginning;
+    if (this.#checkpoint.exportVersion !== exportVersion)
+      this.#checkpoint = { ...this.#checkpoint, backfill, exportVersion };
   }
 
   get asOfMs(): number | undefined {
@@ -98,6 +102,8 @@ export class EtlExtractor {
           backfill = this.#beginning.backfill;
         }
         for (const event of page.events) this.source.stage(event, batch);
+        if (page.events.some((event) => this.source.needsBackfill?.(event)))
+          backfill = this.#beginning.backfill;
         if (page.events.some((event) => this.source.needsScrub?.(event))) needsScrub = true;
         cursor = page.cursor;
       } while (cursor.position < head && !isFull());
@@ -186,7 +192,8 @@ export class EtlExtractor {
   }
 
   get #beginning(): EtlCheckpoint {
-    const backfill = { tables: this.source.tables, after: [0, 0] as const };
-    return { cursor: { stream: '', position: 0 }, backfill, asOfMs: undefined };
+    const { tables, exportVersion } = this.source;
+    const backfill = { tables, after: [0, 0] as const };
+    return { cursor: { stream: '', position: 0 }, backfill, exportVersion, asOfMs: undefined };
   }
 }

@@ -14,11 +14,15 @@ export interface EtlSource<Types extends readonly EventType[] = readonly EventTy
   readonly service: string;
   /** The tables that it exports, in backfill order. */
   readonly tables: readonly SourceTableName[];
+  /** Raise it when the exports gain rows, so that existing warehouses read them again. */
+  readonly exportVersion?: number;
   /** The warehouse tables that are filled from this source. */
   readonly targets: readonly string[];
   readonly events: Types;
   /** Converts an event into warehouse rows and adds them to the batch. */
   stage(event: Received<Types>, batch: EtlRowBatch): void;
+  /** Whether the event concerns a row that only the exports have in full. */
+  needsBackfill?(event: Received<Types>): boolean;
   /** Whether the event deletes a name that must not stay in the warehouse's file. */
   needsScrub?(event: Received<Types>): boolean;
 }
@@ -30,8 +34,12 @@ export const etlSources: readonly EtlSource[] = [
   source({
     service: 'authen',
     tables: ['barbers'],
+    exportVersion: 2,
     targets: ['dim_barber'],
     events: authenEvents,
+    // No event has the name of an owner, or says whether a new one has had rated visits.
+    needsBackfill: ({ name, payload }) =>
+      name === 'authen.user-type-changed' || (name === 'authen.barber-rated' && payload.isOwner === true),
     needsScrub: ({ name, payload }) => name === 'authen.user-deleted' && payload.needsScrub === true,
     stage({ name, payload }, { barbers }) {
       if (name === 'authen.user-created') {

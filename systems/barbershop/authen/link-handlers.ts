@@ -1,11 +1,12 @@
-import type { Transaction } from 'holdfast';
+import { HoldfastError, type Transaction } from 'holdfast';
 import type { OperationRequest } from 'holdfast/api';
+import type { Relative } from '../contracts/visits.ts';
 import { EmailVerified } from '../events.ts';
 import { mailIsOffError } from '../mail/send.ts';
 import { mailboxOf, networkOf, spendDailyQuota } from '../quotas.ts';
 import { refusalError } from '../responses.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
-import { tellFormerAddress } from './former-addresses.ts';
+import { leaveFormerAddress } from './former-addresses.ts';
 import { limits } from './limits.ts';
 import { addLink, invalidLinkError, requireLink, spendLink, validLinks } from './links.ts';
 import type { AuthenTables } from './schema.ts';
@@ -58,8 +59,12 @@ export const linkHandlers = {
     return sessionOf(link.user_id, 'link', context);
   },
 
-  verifyEmail: ({ token }, { database, state, user }) =>
-    database.exclusively(async (tx) => {
+  async verifyEmail({ token, staying_ids: stayingIds }, context) {
+    const { database, state, user } = context;
+    const relatives = await relativesAtFormerAddress(user.id, context);
+    const followers = relatives.filter(({ id }) => !stayingIds.includes(id));
+
+    await database.exclusively(async (tx) => {
       const link = await requireLink(tx, token, state.nowMs(), ['email']);
       // Otherwise a guest who opens a stranger's link would give their bookings to that stranger's account.
       if (link.user_id !== user.id) throw refusalError('link_of_another_account');
@@ -71,12 +76,13 @@ export const linkHandlers = {
         .executeTakeFirst();
       if (holder !== undefined && holder.id !== user.id) throw refusalError('email_taken');
 
-      await tellFormerAddress(tx, user.id, link.email);
+      await leaveFormerAddress(tx, user.id, link.email, followers);
       // This also ends the password links that went to the former address.
       await tx.deleteFrom('links').where('user_id', '=', user.id).execute();
       await tx.updateTable('users').set({ email: link.email }).where('id', '=', user.id).execute();
       await tx.publish(EmailVerified, { userId: user.id });
-    }),
+    });
+  },
 
   // The response is the same whether or not an account has the address.
   forgotPassword: ({ email }, context) =>
@@ -113,6 +119,24 @@ export const linkHandlers = {
   setLanguage: ({ language }, { database, user }) =>
     database.updateTable('users').set({ language }).where('id', '=', user.id).execute(),
 } satisfies Partial<AuthenHandlers>;
+
+/** Asks booking who else could follow a change of this user's address. Call it before a transaction. */
+async function relativesAtFormerAddress(
+  userId: number,
+  { database, booking }: AuthenContext,
+): Promise<Relative[]> {
+  const user = await database
+    .selectFrom('users')
+    .select(['email', 'user_type'])
+    .where('id', '=', userId)
+    .executeTakeFirst();
+  if (!user?.email || user.user_type !== 'customer') return [];
+
+  // Without that list the change would leave them behind, so it is refused, and its link stays valid.
+  return booking.relativesOf({ id: userId }).catch((cause: unknown) => {
+    throw new HoldfastError('unavailable', 'Bookings cannot be reached: try again in a moment.', { cause });
+  });
+}
 
 async function withMailQuota(
   email: string,

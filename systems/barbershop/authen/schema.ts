@@ -25,6 +25,8 @@ export interface AuthenTables {
     rating_count: Generated<number>;
     /** The language of their mails. */
     language: string | null;
+    /** The ids of the relatives who have followed their last change of address, as JSON. */
+    follower_ids: string | null;
   };
   shop: { id: number; mode: ShopMode; is_demo: number };
   links: {
@@ -40,7 +42,13 @@ export interface AuthenTables {
   /** `digest` is that of the device's cookie, which works while `session` is the user's session number. */
   remembered_devices: { digest: string; user_id: number; session: number; signed_in_at_ms: number };
   /** An address that has yet to be told that its account has another one. */
-  former_addresses: { id: Generated<number>; user_id: number; email: string };
+  former_addresses: {
+    id: Generated<number>;
+    user_id: number;
+    email: string;
+    /** The names of the relatives who have left it with the account, as JSON. */
+    follower_names: Generated<string>;
+  };
   authen_failed_mails: FailedMailTable;
   signing_keys: { id: string; secret: string; created_at_ms: number };
   changes: { user_id: number; at_ms: number; until_ms: Generated<number> };
@@ -144,5 +152,9 @@ export const migrations: Migrations<AuthenTables> = [
   [
     'CREATE TABLE former_addresses (id {id}, user_id INTEGER NOT NULL, email TEXT NOT NULL)',
     'ALTER TABLE authen_failed_mails ADD COLUMN problem_json TEXT',
+  ],
+  [
+    'ALTER TABLE users ADD COLUMN follower_ids TEXT',
+    "ALTER TABLE former_addresses ADD COLUMN follower_names TEXT NOT NULL DEFAULT '[]'",
   ],
 ];

@@ -65,23 +65,31 @@ export const staffHandlers = {
   async contacts({ ids }, { database }) {
     const users = await database
       .selectFrom('users')
-      .select(['id', 'username', 'first_name', 'last_name', 'email', 'language'])
+      .select(['id', 'username', 'first_name', 'last_name', 'email', 'language', 'follower_ids'])
       .where('id', 'in', ids)
       .execute();
-    return users.map((user) => ({ ...user, name: `${user.first_name} ${user.last_name}` }));
+    return users.map((user) => ({
+      ...user,
+      name: `${user.first_name} ${user.last_name}`,
+      follower_ids: user.follower_ids === null ? undefined : JSON.parse(user.follower_ids),
+    }));
   },
 
   setMeanRating: ({ id, sum, count }, { database }) =>
     database.transaction().execute(async (tx) => {
       const ratingTenths = Math.round((10 * sum) / count);
       // The count only grows, so a call that is late or repeated changes nothing.
-      const { numUpdatedRows } = await tx
+      const rated = await tx
         .updateTable('users')
         .set({ rating_tenths: ratingTenths, rating_count: count })
         .where('id', '=', id)
         .where('rating_count', '<', count)
+        .returning('user_type')
         .executeTakeFirst();
-      if (numUpdatedRows > 0) await tx.publish(BarberRated, { userId: id, ratingTenths });
+      if (rated === undefined) return;
+
+      const isOwner = rated.user_type === 'admin';
+      await tx.publish(BarberRated, { userId: id, ratingTenths, ...(isOwner && { isOwner }) });
     }),
 
   async ownerLink({ username }, context) {

@@ -20,6 +20,7 @@ import {
   ReminderJob,
   RescheduleRemindersJob,
   TextJob,
+  WaitEndedMailJob,
   WaitingMailJob,
 } from './jobs.ts';
 import { limits } from './limits.ts';
@@ -35,6 +36,7 @@ interface JobTypes {
   mailAppointment: typeof AppointmentMailJob;
   mailBarber: typeof BarberMailJob;
   mailWaitingEntry: typeof WaitingMailJob;
+  mailEndedWait: typeof WaitEndedMailJob;
   text: typeof TextJob;
   fetchCalendar: typeof CalendarFetchJob;
   scrub: typeof ScrubJob;
@@ -81,6 +83,11 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
     ...mailJobOptions,
     effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'waiting', payload }),
   },
+  mailEndedWait: {
+    on: WaitEndedMailJob,
+    ...mailJobOptions,
+    effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'wait-ended', payload }),
+  },
   // The code of these two is loaded on first use, because it would add to an idle shop's memory.
   text: {
     on: TextJob,
@@ -119,7 +126,7 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
     on: OfferJob,
     // A job that waits for a retry holds up all later offers, so its pauses stay short.
     attemptsMax: Number.POSITIVE_INFINITY,
-    backoffMsMax: limits.offerPauseMs,
+    backoffMsMax: limits.offerBackoffMsMax,
     async effect(_, context) {
       await offerFreeTimes(context);
       context.notifications.notify(calendarTopic);

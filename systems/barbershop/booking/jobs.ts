@@ -52,9 +52,14 @@ export type BarberMail = z.infer<typeof BarberMail>;
 
 const OfId = z.object({ id: z.int() });
 
+/** `id` is that of the visit which has ended the wait for `date`. */
+const WaitEndedMail = OfId.extend({ date: z.string(), hadOffer: z.boolean() });
+export type WaitEndedMail = z.infer<typeof WaitEndedMail>;
+
 export const AppointmentMailJob = defineJob('mail-appointment', AppointmentMail);
 export const BarberMailJob = defineJob('mail-barber', BarberMail);
 export const WaitingMailJob = defineJob('mail-waiting', OfId);
+export const WaitEndedMailJob = defineJob('mail-wait-ended', WaitEndedMail);
 export const TextJob = defineJob('send-text', OfId);
 export const CalendarFetchJob = defineJob('fetch-calendar', OfId, { group: ({ id }) => `${id}` });
 export const ExpiryJob = defineJob(

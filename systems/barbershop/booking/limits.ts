@@ -33,8 +33,8 @@ export const limits = {
   /** How long a time is held after its mail was sent, and at most while that cannot be sent. */
   holdMs: 30 * 60_000,
   unmailedHoldMs: 86_400_000,
-  /** How long the waiting list gets no offers after a move that the customer is not told of. */
-  offerPauseMs: 5 * 60_000,
+  /** The longest pause between two attempts to offer free times to the waiting list. */
+  offerBackoffMsMax: 5 * 60_000,
   /** An offer that would run out in the night lasts until the morning. The hours are the shop's. */
   nightFromHour: 21,
   nightUntilHour: 9,

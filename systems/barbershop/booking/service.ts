@@ -173,11 +173,12 @@ export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
       },
       'link-guest-bookings': {
         on: EmailVerified,
-        async effect({ payload: { userId } }, { authen, guard, state }) {
+        async effect({ payload: { userId } }, context) {
+          const { authen, guard, state } = context;
           if ((await state.check(userId))?.userType !== 'customer') return;
           const [contact] = await authen.contacts({ ids: [userId] });
           if (contact !== undefined)
-            await guard.write([userLockKey(userId)], (tx) => storeAccount(tx, contact));
+            await guard.write([userLockKey(userId)], (tx) => storeAccount(tx, contact, context));
         },
       },
     },

@@ -1,9 +1,9 @@
 import { must } from 'holdfast/std';
 import type { Roster } from '../contracts/access.ts';
 import type { Block, Customer } from '../contracts/desk.ts';
-import type { Visit } from '../contracts/visits.ts';
+import type { Relative, Visit } from '../contracts/visits.ts';
 import { type Appointment, isHold, servicesOf } from './core/appointment.ts';
-import type { BlockedTime } from './core/free-times.ts';
+import type { BlockedTime, Placement } from './core/free-times.ts';
 import { minuteMs } from './core/periods.ts';
 import { timestampsOf } from './dates.ts';
 import { readSettings } from './store/catalog.ts';
@@ -71,6 +71,8 @@ export const visitForStaff = async (
 
 export const shownCustomer = (row: CustomerRow): Customer => ({ ...row, is_blocked: row.is_blocked === 1 });
 
+export const shownRelative = ({ id, name }: CustomerRow): Relative => ({ id, name });
+
 export const shownVisit = async (
   from: BookingDatabaseReader,
   appointment: Appointment,
@@ -81,6 +83,11 @@ export const shownEntry = ({ id, date, is_confirmed }: Entry) => ({
   id,
   date,
   is_confirmed: is_confirmed === 1,
+});
+
+export const shownPlace = (placement: Placement): Pick<Visit, 'employee_id' | 'starts_at' | 'ends_at'> => ({
+  employee_id: placement.employeeId,
+  ...timestampsOf(placement),
 });
 
 export const shownBlock = (block: BlockedTime): Block => ({

@@ -15,7 +15,7 @@ export class ChatStorageQuota {
     this.#clock = clock;
   }
 
-  appliesTo(user: Pick<ChatUser, 'userType' | 'shopMode'>): boolean {
+  appliesTo(user: Pick<ChatUser, 'userType'> & Partial<ChatUser>): boolean {
     return user.userType === 'customer' && user.shopMode === 'managed';
   }
 

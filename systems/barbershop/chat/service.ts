@@ -1,10 +1,10 @@
 import { implement } from 'holdfast';
+import { rollingUpgradeCapabilities } from '../capabilities.ts';
 import { ChatApi } from '../contracts/chat.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
 import { chatEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
-import { rollingUpgradeCapabilities } from '../capabilities.ts';
 import { withEarlyCommitBug } from './broken.ts';
 import { type ChatStartContext, createChatComponents } from './chat.ts';
 import { chatUserDeletionActions } from './deletion.ts';

@@ -31,6 +31,10 @@ const Contact = z.object({
   email: z.string().nullable(),
   language: z.string().nullish(),
   username: z.string().optional(),
+  follower_ids: z
+    .array(z.int())
+    .optional()
+    .describe('The relatives who follow their last change of address.'),
 });
 export type Contact = z.infer<typeof Contact>;
 
@@ -64,7 +68,13 @@ export const accessOperations = {
     ...slow,
   },
   signInByLink: { http: 'POST /links/signin', input: OfLink, output: LinkSession },
-  verifyEmail: { http: 'POST /links/email', auth: 'required', input: OfLink },
+  verifyEmail: {
+    http: 'POST /links/email',
+    auth: 'required',
+    input: OfLink.extend({
+      staying_ids: z.array(z.int32()).default([]).describe('The relatives who keep the former address.'),
+    }),
+  },
   forgotPassword: { http: 'POST /authen/forgot', input: z.object({ email: Email }) },
   email: {
     http: 'GET /authen/email',

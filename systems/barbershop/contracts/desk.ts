@@ -96,6 +96,11 @@ export type SeenVisit = z.infer<typeof SeenVisit>;
 
 const TellCustomer = z.boolean().default(true).describe('False holds back the mail about this change.');
 
+const SwappedVisit = z.object({ id: Id, seen: SeenVisit.optional(), tell_customer: TellCustomer });
+export type SwappedVisit = z.infer<typeof SwappedVisit>;
+
+const SwappedPlace = Period.extend({ employee_id: z.int() });
+
 const StaffAction = z.enum(['confirm', 'confirmHold', 'decline', 'complete', 'noShow', 'cancel', 'undo']);
 export type StaffAction = z.infer<typeof StaffAction>;
 
@@ -152,6 +157,17 @@ export const deskOperations = {
       barber_terms: Expected,
       tell_customer: TellCustomer,
     }),
+  },
+  previewSwap: {
+    http: 'GET /desk/visits/:id/swap',
+    ...write,
+    input: z.object({ id: Id, other_id: Id }),
+    output: z.object({ visit: SwappedPlace, other: SwappedPlace }),
+  },
+  swap: {
+    http: 'POST /desk/visits/:id/swap',
+    ...write,
+    input: SwappedVisit.extend({ other: SwappedVisit, outside_hours: Placement.shape.outside_hours }),
   },
   mark: {
     http: 'POST /desk/visits/:id/mark',

@@ -61,6 +61,7 @@ export const refusals = {
     error: 'invalid_argument',
     message: "The name and the email address belong to the customer's account.",
   },
+  swap_with_itself: { error: 'invalid_argument', message: 'Choose two different appointments.' },
   merge_with_itself: { error: 'invalid_argument', message: 'Choose two different customers.' },
   merge_of_accounts: { error: 'aborted', message: 'Two accounts cannot be merged.' },
   merge_during_deletion: { error: 'aborted', message: 'This account is about to be deleted.' },

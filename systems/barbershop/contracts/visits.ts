@@ -115,6 +115,10 @@ const MailChoice = z.object({ is_on: z.boolean() });
 
 const WaitingEntry = z.object({ id: z.int(), date: z.string(), is_confirmed: z.boolean() });
 
+/** A person without an account whose bookings an account manages. */
+const Relative = z.object({ id: z.int(), name: z.string() });
+export type Relative = z.infer<typeof Relative>;
+
 export const bookingErrors = {
   ...notFoundErrorSpec,
   taken: { status: 409 },
@@ -122,6 +126,13 @@ export const bookingErrors = {
   wrong_state: { status: 409 },
 } as const;
 const own = { auth: 'optional', input: Access, errors: bookingErrors, timeoutMs: 6_000 } as const;
+
+const readByRequest = {
+  idempotent: true,
+  input: OfRequest,
+  output: Visit,
+  errors: notFoundErrorSpec,
+} as const;
 
 /** A remembered guest, with the services and the barber of their latest visit. */
 const Regular = z.object({
@@ -170,6 +181,7 @@ export const visitOperations = {
     input: OfRequest,
     output: z.object({ status: z.enum(['held', 'accepted', 'gone']) }),
   },
+  requestedVisit: { http: 'POST /visits/requested', ...readByRequest },
   acceptByCode: {
     http: 'POST /visits/code',
     ...byDevice,
@@ -185,6 +197,13 @@ export const visitOperations = {
     http: 'GET /visits',
     auth: 'required',
     output: z.object({ visits: z.array(Visit), waiting: z.array(WaitingEntry) }),
+  },
+  myRelatives: { http: 'GET /relatives', auth: 'required', output: z.array(Relative) },
+  relativesOf: {
+    input: z.object({ id: Id }),
+    output: z.array(Relative),
+    idempotent: true,
+    callers: ['authen'],
   },
   visit: { http: 'POST /visits/:id/read', ...own, idempotent: true, output: Visit },
   otherTimes: {
@@ -222,6 +241,7 @@ export const visitOperations = {
     input: BookingRequest.omit({ guest: true, for_name: true }),
     output: Visit,
   },
+  visitRequestedAsRegular: { http: 'POST /regular/visits/requested', ...readByRequest, ...byDevice },
   forgetDevice: { http: 'DELETE /regular', ...byDevice },
 
   joinWaitingList: {

@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { IntlMessageFormat } from 'intl-messageformat';
 import { describe, expect, it } from 'vitest';
+import { walkInNames } from '../booking/core/people.ts';
 import { accountForms, fieldProblemsOf } from '../contracts/account-forms.ts';
 import { refusals } from '../contracts/refusals.ts';
 import { DateText, Email, RequiredName } from '../contracts/schemas.ts';
@@ -42,6 +43,10 @@ describe.each(languages)('the language %s', (language) => {
       missing: ofCustomers.filter((message) => !first.includes(message)),
       belongInStaffFolder: first.filter((message) => !ofCustomers.includes(message)),
     }).toEqual({ missing: [], belongInStaffFolder: [] });
+  });
+
+  it('has a name for walk-ins that the list of customers hides', async () => {
+    expect(walkInNames).toContain((await readTranslations(language))['Walk-in']);
   });
 
   it("keeps each message's placeholders", async () => {

@@ -19,21 +19,23 @@ export const routesByAudience = {
   'customer barber owner': {
     authen:
       'refresh changePassword deletions verifyEmail email setEmail setLanguage rememberDevice signOut',
-    booking: 'hours slots appointments myVisits',
+    booking: 'hours slots appointments myVisits myRelatives',
     chat: 'mine connect overview',
   },
   'barber owner': {
     authen: 'check',
     booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
       seriesDates cancelSeries bookSeries report exportReport unmarked completeUnmarked
-      duplicates previewMerge mergeCustomers saveStaffNote customerTexts setCustomerTexts deskNextTime`,
+      duplicates previewMerge mergeCustomers saveStaffNote customerTexts setCustomerTexts deskNextTime
+      previewSwap swap`,
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
       demoOwnerLink demoAccounts demoLink`,
     booking: `confirm decline complete noShow cancel visit otherTimes accept reschedule withdraw rate
       forgetGuest waitingEntry confirmWaiting leaveWaitingList feed setGuestLanguage rememberGuest
-      reserveAsRegular acceptByCode quoteMove ratingMails setRatingMails ownTexts setOwnTexts`,
+      reserveAsRegular acceptByCode quoteMove ratingMails setRatingMails ownTexts setOwnTexts
+      requestedVisit visitRequestedAsRegular relativesOf`,
     chat: 'ticket messages markRead',
   },
   // These come last, because some of them remove the records.

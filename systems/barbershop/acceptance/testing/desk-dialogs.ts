@@ -5,6 +5,7 @@ export function deskDialogAcceptance(shop, desk): void {
   overtakenDialogAcceptance(shop, desk);
   noteDialogAcceptance(shop, desk);
   moveDialogAcceptance(shop, desk);
+  swapDialogAcceptance(shop, desk);
   blockDialogAcceptance(desk);
 }
 
@@ -63,6 +64,22 @@ function overtakenDialogAcceptance(shop, desk): void {
 }
 
 function noteDialogAcceptance(shop, desk): void {
+  it("keeps a typed note after a conflict, shows the other desk's, and saves at the second try", async () => {
+    const { jun, enter, open, entryOf, owner, stored, dialogCloses } = desk();
+    const visit = await enter(jun, shop.at('10:00', 37), 'Noa');
+    await open(`/calendar?date=${shop.date(37)}`);
+    await entryOf('Noa').click();
+    await owner.press('Staff note');
+    await jun.saveStaffNote({ id: visit.id, staff_note: 'Comes late' });
+
+    await owner.submit({ Notes: 'Brings a photo' }, 'Save changes');
+    await owner.sees('For staff: Comes late');
+    await owner.inspect('note-conflict', 'Save again to replace it.');
+    await owner.press('Save changes');
+    await dialogCloses();
+    expect(await stored(visit)).toMatchObject({ staff_note: 'Brings a photo' });
+  });
+
   it('saves a note despite a new length, and a move despite a new note', async () => {
     const { jun, enter, open, entryOf, owner, stored } = desk();
     const visit = await enter(jun, shop.at('10:00', 36), 'Nia');
@@ -82,7 +99,7 @@ function noteDialogAcceptance(shop, desk): void {
 }
 
 function moveDialogAcceptance(shop, desk): void {
-  it("parks a visit of a series without a mail, and then moves it on the other barber's terms", async () => {
+  it("moves a visit of a series without a mail, and then moves it on the other barber's terms", async () => {
     const { owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses } = desk();
     const visit = await enter(jun, shop.at('10:00', 40), 'Tom', { email: 'tom@example.com' });
     await shop.owner.bookSeries({ id: visit.id, every_weeks: 1, count: 1 });
@@ -106,7 +123,74 @@ function moveDialogAcceptance(shop, desk): void {
   });
 }
 
+function swapDialogAcceptance(shop, desk): void {
+  it('swaps two visits by a drop, and back with the keyboard', async () => {
+    const { owner, jun, enter, open, entryOf, stored, drag, dialogCloses } = desk();
+    const ida = await enter(jun, shop.at('10:00', 71), 'Ida Berg', { email: 'ida@example.com' });
+    const leo = await enter(jun, shop.at('10:30', 71), 'Leo Marsh', { phone: '020 7946 0123' });
+    await jun.amend({ id: leo.id, minutes: 60 });
+    const starts = async () => [await stored(ida), await stored(leo)].map((each) => each.starts_at);
+    await open(`/calendar?date=${shop.date(71)}`);
+
+    await drag(entryOf('Ida'), { minutes: 45 }, () => owner.sees('Swap with Leo Marsh'));
+    await owner.sees('11:00 – 11:30');
+    await owner.inspect('swap', 'The customer gets a mail.');
+    await owner.press('Swap appointments');
+    await dialogCloses();
+    expect(await starts()).toEqual([shop.at('11:00', 71), shop.at('10:00', 71)]);
+    await shop.mail.next('ida@example.com', 'Moved');
+
+    await entryOf('Leo').press('Enter');
+    await owner.press('Swap');
+    await owner.choose('Swap with', `${ida.id}`);
+    await owner.inspect('swap-by-keyboard', 'The customer gets a mail.');
+    await owner.press('Swap appointments');
+    await dialogCloses();
+    expect(await starts()).toEqual([shop.at('10:00', 71), shop.at('10:30', 71)]);
+  });
+
+  it('says why two visits cannot swap', async () => {
+    const { owner, jun, enter, open, entryOf, drag } = desk();
+    await jun.amend({ id: (await enter(jun, shop.at('09:00', 72), 'Lara')).id, minutes: 60 });
+    await enter(jun, shop.at('11:00', 72), 'Sid');
+    await enter(jun, shop.at('11:30', 72), 'Ted');
+    await open(`/calendar?date=${shop.date(72)}`);
+
+    await drag(entryOf('Lara'), { minutes: 105 });
+    await owner.inspect('swap-refused', 'Lara and Sid cannot swap.');
+    await owner.press('Go back');
+    await owner.page.locator('.ghost').waitFor({ state: 'detached' });
+  });
+
+  it('moves a visit that is dropped on a no-show', async () => {
+    const { owner, jun, enter, open, entryOf, stored, drag, dialogCloses } = desk();
+    await jun.mark({ id: (await enter(jun, shop.at('14:00', -1), 'Nobody')).id, action: 'noShow' });
+    const visit = await enter(jun, shop.at('15:00', -1), 'Uli');
+    await open(`/calendar?date=${shop.date(-1)}`);
+
+    await drag(entryOf('Uli'), { minutes: -60 });
+    await owner.press('Move appointment');
+    await dialogCloses();
+    expect((await stored(visit)).starts_at).toBe(shop.at('14:00', -1));
+    await jun.mark({ id: visit.id, action: 'complete' });
+  });
+}
+
 function blockDialogAcceptance(desk): void {
+  it('proposes to block the barber who is shown, and otherwise nobody', async () => {
+    const { owner, max, open } = desk();
+    const who = owner.page.getByRole('dialog').getByLabel('Who', { exact: true });
+    await open('/calendar');
+    await owner.press('Block time');
+    await owner.inspect('block-time', 'Whole days');
+    expect(await who.evaluate((select) => select.validity.valueMissing)).toBe(true);
+
+    await open(`/calendar?barber=${max.id}`);
+    await owner.page.getByRole('heading', { name: /^Max/ }).waitFor();
+    await owner.press('Block time');
+    expect(await who.inputValue()).toBe(`${max.id}`);
+  });
+
   it("gives the choice of whose time is blocked the dialog's whole width", async () => {
     const { owner, open } = desk();
     await open('/calendar');

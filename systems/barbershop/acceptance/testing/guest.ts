@@ -10,7 +10,6 @@ import {
   newBusyBarber,
   storedText,
   verify,
-  walkIn,
 } from '../../testing/steps.ts';
 
 export function guestAcceptance(shop): void {
@@ -209,47 +208,6 @@ export function guestAcceptance(shop): void {
       await expect.poll(() => storedText(shop)).not.toContain('erased');
     },
   );
-}
-
-/** Fills a barber's only two times, with a person on the waiting list, and parks the first visit. */
-async function parkOnFullDay(shop, email) {
-  const days = Object.keys(allDayWorkingHours.week);
-  const barber = await shop.newBarber({
-    week: Object.fromEntries(days.map((day) => [day, [['10:00', '11:10']]])),
-  });
-  const parked = await barber.enter(walkIn(barber, shop.at('10:00')));
-  const other = await barber.enter(walkIn(barber, shop.at('10:40')));
-  await joinWaitingList(shop, barber, email);
-  await shop.guest.confirmWaiting((await shop.mail.next(email, 'Waiting list')).access);
-  await shop.runJobs();
-
-  async function move({ id }, time, more = {}) {
-    await barber.move({ id, employee_id: barber.id, starts_at: shop.at(time), ...more });
-    await shop.runJobs();
-  }
-  await move(parked, '15:00', { outside_hours: true, tell_customer: false });
-  return { parked, other, move };
-}
-
-export function parkedVisitAcceptance(shop): void {
-  it('offers the waiting list neither of the times that a swap frees for a moment', async () => {
-    const { parked, other, move } = await parkOnFullDay(shop, 'swap@example.com');
-    await move(other, '10:00');
-    await move(parked, '10:40');
-
-    await shop.pass(6 * minuteMs);
-    expect(shop.mail.unreadBy('swap@example.com')).toEqual([]);
-  });
-
-  it('offers the time of a visit that was moved without a mail after five minutes', async () => {
-    await parkOnFullDay(shop, 'later@example.com');
-    expect(shop.mail.unreadBy('later@example.com')).toEqual([]);
-
-    await shop.pass(6 * minuteMs);
-    expect((await shop.mail.next('later@example.com', 'A time has become free')).subject).toContain(
-      '10:00',
-    );
-  });
 }
 
 export function waitingListAcceptance(shop): void {

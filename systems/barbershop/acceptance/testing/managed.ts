@@ -5,11 +5,12 @@ import { booksAcceptance, chairAcceptance, lockedBooksAcceptance } from './books
 import { delayedMailAcceptance } from './delayed-mails.ts';
 import { deskWaitingAcceptance } from './desk-waiting.ts';
 import { faceAcceptance, languageAcceptance } from './face.ts';
-import { guestAcceptance, parkedVisitAcceptance, waitingListAcceptance } from './guest.ts';
+import { guestAcceptance, waitingListAcceptance } from './guest.ts';
 import { lostPhoneAcceptance } from './lost-phone.ts';
 import { failedAddressAcceptance, mailAcceptance } from './mail.ts';
 import { mergeAcceptance } from './merges.ts';
 import { movingInAcceptance } from './moving-in.ts';
+import { newAddressAcceptance } from './new-address.ts';
 import {
   accessAcceptance,
   changeAcceptance,
@@ -28,6 +29,7 @@ import {
 import { roleAcceptance } from './roles.ts';
 import { sessionAcceptance } from './session.ts';
 import { strangerAcceptance } from './strangers.ts';
+import { swapAcceptance } from './swaps.ts';
 import {
   fixedTextAddressAcceptance,
   textAcceptance,
@@ -42,7 +44,7 @@ const suitesByPart = {
   desk: [
     guestAcceptance,
     waitingListAcceptance,
-    parkedVisitAcceptance,
+    swapAcceptance,
     deskWaitingAcceptance,
     accessAcceptance,
     overlapAcceptance,
@@ -54,6 +56,7 @@ const suitesByPart = {
   people: [
     visitorLimitAcceptance,
     familyAcceptance,
+    newAddressAcceptance,
     phoneAcceptance,
     sessionAcceptance,
     lostPhoneAcceptance,

@@ -4,7 +4,6 @@ import { createServer } from 'node:http';
 import { parse } from 'csv-parse/sync';
 import { serve } from 'holdfast/serve';
 import { expect, onTestFinished, vi } from 'vitest';
-import { limits } from '../../booking/limits.ts';
 import barbershop from '../../system.ts';
 import { startMailServer } from '../../testing/mail-server.ts';
 import { accountOf, inProcessShopEnv, password, visitorAt } from '../../testing/managed-shop.ts';
@@ -51,8 +50,8 @@ export async function expectManagedShopToCarryOn(release, engine, load) {
     const feed = await (await guest.feed({ token: released.links.feed })).text();
     expect(feed.match(/^(UID|SEQUENCE):.*/gm)).toEqual(released.sequences);
     expect((await mail.next('rita@example.com', 'Moved')).subject).toContain('10:00');
-    // The fixture's quiet move has paused the waiting list.
-    offsetMs += limits.offerPauseMs;
+    // The fixture's quiet move has delayed its job for the waiting list by five minutes.
+    offsetMs += 5 * 60_000;
   }
   await mail.next('una@example.com', 'Booked');
   await mail.next('new@example.com', 'Join the team');

@@ -12,6 +12,8 @@ export interface EtlCheckpoint {
   readonly cursor: FeedCursor;
   /** The tables that the backfill has yet to read, and its cursor in the first of these tables. */
   readonly backfill: { readonly tables: readonly SourceTableName[]; readonly after: ExportCursor };
+  /** The version of the source's exports for which the last backfill was begun. */
+  readonly exportVersion?: number | undefined;
   /** Everything that the source committed before this time is loaded. */
   readonly asOfMs?: number | undefined;
   /** Set from the deletion of a name until the file has been rewritten without it. */

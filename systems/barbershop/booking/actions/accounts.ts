@@ -5,7 +5,6 @@ import {
   addGuest,
   type CustomerRow,
   customersAt,
-  dependentsOf,
   recordsNamed,
   requireCustomer,
   unnamedAccountsAfter,
@@ -13,45 +12,75 @@ import {
 } from '../store/customers.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { isUserErased } from '../store/deletions.ts';
-import { revokeDevices } from '../store/devices.ts';
-import { familyOf, isManagedBy } from '../store/families.ts';
+import { familyOf, isManagedBy, relativesOf } from '../store/families.ts';
 import type { BookingContext } from './context.ts';
+import { replaceLinks } from './links.ts';
 import { mergeGuest } from './merge.ts';
 
 /** Copies an account's name and verified address, and joins its holder's records as a guest. */
-export async function storeAccount(tx: BookingTransaction, contact: Contact, phone = ''): Promise<void> {
+export async function storeAccount(
+  tx: BookingTransaction,
+  contact: Contact,
+  context: BookingContext,
+  phone = '',
+): Promise<void> {
   if (await isUserErased(tx, contact.id)) return;
 
   await addAccount(tx, contact.id);
   const known = await requireCustomer(tx, contact.id);
-  await updateCustomer(tx, {
+  const hasNewAddress = contact.email !== null && contact.email !== known.email;
+  if (hasNewAddress) await moveRelatives(tx, contact, context);
+
+  const account = {
     ...known,
     name: contact.name,
     email: contact.email ?? known.email,
     phone: phone || known.phone,
-  });
+  };
+  await updateCustomer(tx, account);
+  // Before a first address, no link has been mailed that could be in other hands.
+  if (hasNewAddress && known.email !== null) await replaceLinks(tx, account, context);
+
   for (const other of await recordsNamed(tx, await customersAt(tx, contact.email), contact.name)) {
     if (isGuest(other.id)) await mergeGuest(tx, other, contact.id);
   }
+}
 
-  if (contact.email === null || contact.email === known.email) return;
-  const dependents = await dependentsOf(tx, contact.id);
-  for (const dependent of dependents) await updateCustomer(tx, { ...dependent, email: contact.email });
-  await revokeDevices(
-    tx,
-    dependents.map(({ id }) => id),
-  );
+/**
+ * Call it while the account's record still has the former address. Those who follow get new links. The others
+ * keep that address and their links, and leave the account.
+ */
+async function moveRelatives(
+  tx: BookingTransaction,
+  { id: accountId, email, follower_ids: followerIds }: Contact,
+  context: BookingContext,
+): Promise<void> {
+  for (const relative of await relativesOf(tx, accountId)) {
+    if (relative.email === email) continue;
+
+    // There is no list for a first address, or for a change that 0.10.0 has made.
+    const follows = followerIds?.includes(relative.id) ?? relative.guardian_id === accountId;
+    if (!follows) {
+      await updateCustomer(tx, { ...relative, guardian_id: null });
+      continue;
+    }
+
+    const moved = { ...relative, email };
+    await updateCustomer(tx, moved);
+    if (relative.email !== null) await replaceLinks(tx, moved, context);
+  }
 }
 
 /** Fetches the names of customers who booked through `POST /appointments`, or under an earlier release. */
-export async function fillAccountNames({ database, authen }: BookingContext): Promise<void> {
+export async function fillAccountNames(context: BookingContext): Promise<void> {
+  const { database, authen } = context;
   for (let lastId = 0; ; ) {
     const ids = (await unnamedAccountsAfter(database, lastId)).map(({ id }) => id);
     if (ids.length === 0) return;
 
     const contacts = await authen.contacts({ ids });
     await database.transaction().execute(async (tx) => {
-      for (const contact of contacts) await storeAccount(tx, contact);
+      for (const contact of contacts) await storeAccount(tx, contact, context);
     });
     lastId = Math.max(...ids);
   }

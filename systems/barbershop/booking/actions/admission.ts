@@ -73,7 +73,7 @@ async function admissionOfCaller(
     if (contact === undefined) throw invalidCredentialsError();
     return async (tx) => {
       await admitAccount(tx, user.id, roster.mode, context);
-      await storeAccount(tx, contact, name === undefined ? phone : '');
+      await storeAccount(tx, contact, context, name === undefined ? phone : '');
       return name === undefined
         ? user.id
         : storeRelative(tx, user.id, { name, email: contact.email, phone });

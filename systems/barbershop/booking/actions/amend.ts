@@ -11,6 +11,7 @@ import type { BookingTransaction } from '../store/database.ts';
 import { requireUnlocked } from './books.ts';
 import { enqueueBarberMail, enqueueChangeMail, updateAppointment, wakeWaitingList } from './changes.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
+import { endWaitsServedBy } from './served-waits.ts';
 
 interface ChairTime extends Pick<Appointment, 'employeeId' | 'startsAtMs' | 'endsAtMs' | 'cleanupMs'> {
   /** The appointment that takes the time, unless it is new. */
@@ -108,4 +109,5 @@ async function announceAmendment(
   // A new revision drops the mails that are still unsent, so it comes only with a mail that replaces them.
   const revised = await writeAppointment(tx, after.id, { revision: after.revision + 1 });
   await enqueueChangeMail(tx, before, revised);
+  await endWaitsServedBy(tx, [revised], before);
 }

@@ -12,7 +12,7 @@ import {
   findNamesake,
   updateCustomer,
 } from '../store/customers.ts';
-import type { BookingTransaction } from '../store/database.ts';
+import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
 import { isUserPendingDeletion } from '../store/deletions.ts';
 import { spendMailboxQuota } from './admission.ts';
 import { takeChairTime } from './amend.ts';
@@ -22,7 +22,6 @@ import { enqueueBarberMail } from './changes.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
 import type { DeskAccess } from './desk-access.ts';
 import { applyTransition } from './lifecycle.ts';
-import { endWaitFor } from './waiting-list.ts';
 
 /** Finds or adds the customer for whom staff book, and returns their id. */
 export async function admitAtDesk(
@@ -44,24 +43,39 @@ export async function admitAtDesk(
   return known.id;
 }
 
+interface WantedPlace {
+  readonly employee_id: number;
+  readonly starts_at: string;
+  readonly outside_hours: boolean;
+}
+
 /** Staff are not bound by the notice or the horizon, and may enter a walk-in afterwards. */
-export async function placeAtDesk(
-  tx: BookingTransaction,
+export async function findPlaceAtDesk(
+  from: BookingDatabaseReader,
   order: Order,
-  wanted: { readonly employee_id: number; readonly starts_at: string; readonly outside_hours: boolean },
+  wanted: WantedPlace,
   access: DeskAccess,
   context: BookingContext,
 ): Promise<Placement> {
   if (!access.covers(wanted.employee_id)) throw permissionDeniedError();
   const startsAtMs = Date.parse(wanted.starts_at);
-  await requireUnlockedTime(tx, startsAtMs, context);
-  if (!wanted.outside_hours && startsAtMs < nowMsOf(context) - dayMs) throw refusalError('long_ago');
-
   const nowMs = nowMsOf(context);
+  await requireUnlockedTime(from, startsAtMs, context);
+  if (!wanted.outside_hours && startsAtMs < nowMs - dayMs) throw refusalError('long_ago');
+
   const atDesk = { ...order, reusesTimeAtMs: nowMs, ignoresHorizon: true };
-  const placement = await placeOrder(tx, atDesk, startsAtMs, {
-    isOutsideHoursAllowed: wanted.outside_hours,
-  });
+  return placeOrder(from, atDesk, startsAtMs, { isOutsideHoursAllowed: wanted.outside_hours });
+}
+
+/** Finds the place, and shortens the finished visits that give up time for it. */
+export async function placeAtDesk(
+  tx: BookingTransaction,
+  order: Order,
+  wanted: WantedPlace,
+  access: DeskAccess,
+  context: BookingContext,
+): Promise<Placement> {
+  const placement = await findPlaceAtDesk(tx, order, wanted, access, context);
   await takeChairTime(tx, { ...placement, id: order.replacesId }, context);
   return placement;
 }
@@ -72,7 +86,6 @@ export async function confirmAtDesk(
   context: BookingContext,
   tellsCustomer = true,
 ): Promise<Appointment> {
-  await endWaitFor(tx, appointment);
   await enqueueBarberMail(tx, appointment, 'booked', context);
   return applyTransition(tx, appointment, { ...appointmentTransitions.confirm, tellsCustomer }, context);
 }

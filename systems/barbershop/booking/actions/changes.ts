@@ -15,7 +15,6 @@ import {
   type MailedVisit,
   OfferJob,
 } from '../jobs.ts';
-import { limits } from '../limits.ts';
 import { deleteAppointmentsOf, writeAppointment } from '../store/appointment-writes.ts';
 import { findCustomer } from '../store/customers.ts';
 import type { BookingTransaction } from '../store/database.ts';
@@ -114,18 +113,9 @@ export async function enqueueBarberMail(
     await tx.enqueue(BarberMailJob, { kind, id, employeeId, startsAtMs, endsAtMs, series });
 }
 
-/** At most one job waits with this key, so no change ends a pause early. */
-const offerJobKey = 'waiting-list';
-
-/** Call it whenever a time may have become free. */
+/** Call it whenever a time may have become free. At most one such job waits. */
 export async function wakeWaitingList(tx: BookingTransaction): Promise<void> {
-  if (await isAnybodyWaiting(tx)) await tx.enqueue(OfferJob, {}, { key: offerJobKey });
-}
-
-/** Postpones all offers, so that the desk can finish a swap before the times that it frees are given away. */
-export async function pauseWaitingList(tx: BookingTransaction): Promise<void> {
-  if (await isAnybodyWaiting(tx))
-    await tx.enqueue(OfferJob, {}, { key: offerJobKey, replace: true, delayMs: limits.offerPauseMs });
+  if (await isAnybodyWaiting(tx)) await tx.enqueue(OfferJob, {}, { key: 'waiting-list' });
 }
 
 export async function eraseAppointmentsOf(tx: BookingTransaction, userId: number): Promise<void> {

@@ -1,18 +1,12 @@
 import type { SeenCustomer } from '../../contracts/desk.ts';
 import { isGuest } from '../../contracts/states.ts';
 import { enforce, permissionDeniedError, refusalError } from '../../responses.ts';
-import { isHold } from '../core/appointment.ts';
-import { forgetBookingRequestsOf, writeAppointmentsOf } from '../store/appointment-writes.ts';
-import { upcomingOfCustomers } from '../store/appointments.ts';
 import { type CustomerRow, updateCustomer } from '../store/customers.ts';
 import type { BookingTransaction } from '../store/database.ts';
-import { revokeDevices } from '../store/devices.ts';
-import { closeFailedMailsOf } from '../store/failed-mails.ts';
 import { checkCustomerAsSeen } from './as-seen.ts';
-import { enqueueJointMails, enqueueMail } from './changes.ts';
-import { type BookingContext, nowMsOf } from './context.ts';
+import type { BookingContext } from './context.ts';
 import type { DeskAccess } from './desk-access.ts';
-import { readdressEntries } from './waiting-list.ts';
+import { replaceLinks } from './links.ts';
 
 export async function editCustomer(
   tx: BookingTransaction,
@@ -34,25 +28,4 @@ export async function editCustomer(
   await updateCustomer(tx, edited);
   if (hasNewAddress) await replaceLinks(tx, edited, context);
   return edited;
-}
-
-/** Call it once a record has another address. Its links and devices end, and that address gets new links. */
-export async function replaceLinks(
-  tx: BookingTransaction,
-  { id, email }: CustomerRow,
-  context: BookingContext,
-): Promise<void> {
-  await closeFailedMailsOf(tx, id);
-  // The earlier links may have reached a stranger.
-  await revokeDevices(tx, [id]);
-  await writeAppointmentsOf(tx, id, { token: null });
-  await forgetBookingRequestsOf(tx, id);
-
-  const upcoming = await upcomingOfCustomers(tx, [id], nowMsOf(context));
-  for (const hold of upcoming.filter(isHold)) await enqueueMail(tx, hold, 'hold');
-  await enqueueJointMails(
-    tx,
-    upcoming.filter((each) => !isHold(each)),
-  );
-  await readdressEntries(tx, id, email);
 }

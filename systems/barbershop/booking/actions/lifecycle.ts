@@ -27,6 +27,7 @@ import { type BookingContext, type ChangeContext, nowMsOf } from './context.ts';
 import { dropHold } from './holds.ts';
 import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
+import { endWaitsServedBy } from './served-waits.ts';
 
 /** Passes a customer's new or accepted appointment to the shop, which confirms it or has a barber do so. */
 export async function submitAppointment(
@@ -57,7 +58,7 @@ export async function submitAppointment(
   return requested;
 }
 
-/** Changes an appointment's state, with its saga, chat notice, reminder and mail. */
+/** Changes an appointment's state, with its saga, chat notice, reminder, mail and waiting list. */
 export async function applyTransition(
   tx: BookingTransaction,
   appointment: Appointment,
@@ -84,7 +85,10 @@ export async function applyTransition(
 
   const isLoss = to === 'cancelled' || to === 'declined';
   if (isLoss && !options.skipsMails) await enqueueBarberMail(tx, appointment, 'cancelled', context);
-  return setAppointmentState(tx, appointment, to, options);
+
+  const changed = await setAppointmentState(tx, appointment, to, options);
+  if (state === 'requested' && to === 'confirmed') await endWaitsServedBy(tx, [changed]);
+  return changed;
 }
 
 /** Cancels the appointments that one change affects. Each customer gets one mail about theirs. */

@@ -13,7 +13,7 @@ import { hasKeptBlock } from '../store/kept-blocks.ts';
 import { deleteEntriesOf, deleteEntry, entriesOf } from '../store/waiting.ts';
 import { keepBlock } from './block.ts';
 import type { BookingContext } from './context.ts';
-import { replaceLinks } from './edit-customer.ts';
+import { replaceLinks } from './links.ts';
 import { absorbGuest } from './merge.ts';
 
 export async function readMergePlan(

@@ -13,21 +13,11 @@ import type { BookingTransaction } from '../store/database.ts';
 import type { CustomerContext } from './admission.ts';
 import { requireNotBlocked } from './block.ts';
 import { placeOnline } from './book.ts';
-import {
-  enqueueBarberMail,
-  enqueueChangeMail,
-  pauseWaitingList,
-  updateAppointment,
-  wakeWaitingList,
-} from './changes.ts';
+import { enqueueBarberMail, enqueueChangeMail, updateAppointment, wakeWaitingList } from './changes.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
 import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
-
-interface MoveAnnouncement extends Announcement {
-  /** False for a move by the desk about which the customer would get no mail now. */
-  readonly isReachable?: boolean;
-}
+import { endWaitsServedBy } from './served-waits.ts';
 
 /** One row changes and keeps its state, so a customer never has both times or neither. */
 export async function moveAppointment(
@@ -35,7 +25,7 @@ export async function moveAppointment(
   appointment: Appointment,
   to: Placement,
   context: ChangeContext,
-  { tellsCustomer = true, isReachable = true }: MoveAnnouncement = {},
+  { tellsCustomer = true }: Announcement = {},
 ): Promise<void> {
   const { host } = context;
   if (to.startsAtMs === appointment.startsAtMs && to.employeeId === appointment.employeeId) return;
@@ -56,15 +46,13 @@ export async function moveAppointment(
   if (tellsCustomer) {
     await postNotice(tx, moved, 'moved', context);
     await enqueueChangeMail(tx, appointment, moved);
+    await endWaitsServedBy(tx, [moved], appointment);
   }
 
   const hasNewBarber = moved.employeeId !== appointment.employeeId;
   if (hasNewBarber) await enqueueBarberMail(tx, appointment, 'reassigned', context);
   await enqueueBarberMail(tx, moved, hasNewBarber ? 'booked' : 'changed', context);
-
-  // A visit that moves without a mail may only be parked.
-  if (tellsCustomer && isReachable) await wakeWaitingList(tx);
-  else await pauseWaitingList(tx);
+  await wakeWaitingList(tx);
 }
 
 interface WantedMove {

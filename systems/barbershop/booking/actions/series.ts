@@ -19,7 +19,6 @@ import { enqueueBarberMail, enqueueMail, mailedVisitOf } from './changes.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
 import { type DeskAccess, type NamedVisit, requireCovered } from './desk-access.ts';
 import { applyTransition } from './lifecycle.ts';
-import { endWaitFor } from './waiting-list.ts';
 
 export async function bookSeries(
   tx: BookingTransaction,
@@ -41,7 +40,6 @@ export async function bookSeries(
     if (skippedMs.includes(Date.parse(startsAt))) continue;
     if (placement === undefined) throw refusalError('series_collides');
     const added = await addAppointment(tx, { ...placement, customerId, seriesId });
-    await endWaitFor(tx, added);
     booked.push(await applyTransition(tx, added, confirmation, context));
   }
   await enqueueSeriesMails(tx, booked, 'confirmed', context);

@@ -3,20 +3,18 @@ import { Refusal } from '../../contracts/refusals.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import { mailDeliveryOf, newLinkToken } from '../../mail/settings.ts';
 import { enforce, refusalError } from '../../responses.ts';
-import { type Appointment, servicesOf } from '../core/appointment.ts';
 import { newOrder } from '../core/orders.ts';
-import { dateInZone, periodOfDates } from '../dates.ts';
+import { periodOfDates } from '../dates.ts';
 import { ExpiryJob, WaitingMailJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
 import { addAppointment } from '../store/appointment-writes.ts';
-import { readCatalog, readSettings } from '../store/catalog.ts';
+import { readCatalog } from '../store/catalog.ts';
 import { removeUnusedGuest, requireCustomer } from '../store/customers.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { isUserPendingDeletion } from '../store/deletions.ts';
 import { householdOf, idsOf } from '../store/families.ts';
 import {
   addEntry,
-  deleteEntriesOf,
   deleteEntry,
   type Entry,
   entriesOf,
@@ -84,39 +82,6 @@ export async function confirmEntry(tx: BookingTransaction, entry: Entry): Promis
 export async function removeEntry(tx: BookingTransaction, id: number): Promise<void> {
   const removed = await deleteEntry(tx, id);
   if (removed !== undefined) await removeUnusedGuest(tx, removed.customer_id);
-}
-
-/** Ends a customer's wait for the day of a desk's booking that includes the awaited services. */
-export async function endWaitFor(tx: BookingTransaction, booking: Appointment): Promise<void> {
-  const entries = await entriesOf(tx, [booking.customerId]);
-  if (entries.length === 0) return;
-
-  const date = dateInZone((await readSettings(tx)).time_zone, booking.startsAtMs);
-  const bookedIds = servicesOf(booking).map(({ id }) => id);
-  for (const entry of entries) {
-    const awaitedIds: number[] = JSON.parse(entry.choice).service_ids;
-    const isServed = entry.date === date && awaitedIds.every((id) => bookedIds.includes(id));
-    // An open offer is the customer's to accept or decline.
-    if (isServed && entry.offer_id === null) await deleteEntry(tx, entry.id);
-  }
-}
-
-/** Mails new links for a customer's entries. Without an address they end, since no offer would arrive. */
-export async function readdressEntries(
-  tx: BookingTransaction,
-  customerId: number,
-  email: string | null,
-): Promise<void> {
-  if (email === null) {
-    await deleteEntriesOf(tx, [customerId]);
-    return;
-  }
-
-  const entries = await entriesOf(tx, [customerId]);
-  for (const { id } of entries) {
-    await updateEntry(tx, id, { token: newLinkToken() });
-    await tx.enqueue(WaitingMailJob, { id });
-  }
 }
 
 /**

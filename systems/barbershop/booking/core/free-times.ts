@@ -62,12 +62,14 @@ interface Schedule {
 }
 
 export function chairsOf(
-  { options, replacesId, reusesTimeAtMs, ignoresHorizon }: Order,
+  { options, replacesId, swapsWithId, reusesTimeAtMs, ignoresHorizon }: Order,
   { rangesOf, blocks, busy = [], occupied }: Schedule,
 ): Chair[] {
+  const staying = occupied.filter(({ id }) => id !== replacesId && id !== swapsWithId);
+
   return options.map(({ barber, terms }) => {
     const ranges = rangesOf(barber);
-    const others = occupied.filter(({ id, employeeId }) => employeeId === barber.id && id !== replacesId);
+    const others = staying.filter(({ employeeId }) => employeeId === barber.id);
     return {
       barber,
       terms,

@@ -27,6 +27,8 @@ export interface Order {
   readonly options: readonly { readonly barber: BookableBarber; readonly terms: Terms }[];
   /** The appointment that is being moved, whose own time counts as free. */
   readonly replacesId?: number;
+  /** The appointment that leaves its time in the same swap, which therefore counts as free too. */
+  readonly swapsWithId?: number;
   /** Set for staff, who can give away the time of finished visits that have begun by this time. */
   readonly reusesTimeAtMs?: number;
   /** Set for staff, who can also book beyond the time for which a barber's private calendars were read. */

@@ -29,6 +29,9 @@ export const looseNameKeyOf = (name: string): string => looseKeyOf(name) || name
 export const isSameName = (one: { readonly name: string }, other: { readonly name: string }): boolean =>
   (searchKeyOf(one.name) || one.name) === (searchKeyOf(other.name) || other.name);
 
+/** What the desk's page stores, in each of its languages, for a customer whose name nobody has asked. */
+export const walkInNames = ['Walk-in', 'Laufkundschaft', 'Sin cita', 'Sans rendez-vous', 'Sem marcação'];
+
 /** The customer's own account, or the one that books for them. */
 export function accountIdOf(
   customer: { readonly id: number; readonly guardian_id: number | null } | undefined,

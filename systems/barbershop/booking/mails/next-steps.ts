@@ -49,12 +49,15 @@ export function cutoffParagraphsOf(
   const { t } = messages;
   const hours = settings.cutoff_hours;
   if (!hours) return [];
-  if (appointment?.state === 'requested')
+  if (appointment?.state === 'requested') {
+    if (checkCutoff({ ...appointment, state: 'confirmed' }, settings, nowMs) !== undefined)
+      return [t('This time is so soon that you cannot change or cancel it online once it is confirmed.')];
     return [
       t('You can change or cancel online until {hours, plural, one {# hour} other {# hours}} before.', {
         hours,
       }),
     ];
+  }
   if (appointment?.state !== 'confirmed') return [];
 
   if (checkCutoff(appointment, settings, nowMs) !== undefined)

@@ -3,17 +3,19 @@ import { mailDeliveryOf } from '../../mail/settings.ts';
 import { mailedVisitOf } from '../actions/changes.ts';
 import type { BookingContext } from '../actions/context.ts';
 import { fetchRoster } from '../actions/roster.ts';
-import type { AppointmentMail, BarberMail, MailedVisit } from '../jobs.ts';
+import type { AppointmentMail, BarberMail, MailedVisit, WaitEndedMail } from '../jobs.ts';
 import { findAppointment } from '../store/appointments.ts';
 import { composeSeriesMail } from './series.ts';
 import { composeBarberMail } from './to-barbers.ts';
-import { composeAppointmentMail, composeWaitingMail } from './to-customers.ts';
+import { composeAppointmentMail } from './to-customers.ts';
+import { composeWaitEndedMail, composeWaitingMail } from './waiting-list.ts';
 
 /** It is stored with a mail that has failed. */
 export type MailRequest =
   | { readonly type: 'appointment'; readonly payload: AppointmentMail }
   | { readonly type: 'barber'; readonly payload: BarberMail }
-  | { readonly type: 'waiting'; readonly payload: { readonly id: number } };
+  | { readonly type: 'waiting'; readonly payload: { readonly id: number } }
+  | { readonly type: 'wait-ended'; readonly payload: WaitEndedMail };
 
 export const outboxOf = (context: BookingContext): MailOutbox<MailRequest> =>
   new MailOutbox('booking_failed_mails', context, (request, jobId) => compose(request, jobId, context));
@@ -24,6 +26,7 @@ async function compose(request: MailRequest, jobId: string, context: BookingCont
 
   const { type, payload } = await withCurrentTimes(request, context);
   if (type === 'waiting') return composeWaitingMail(payload.id, context);
+  if (type === 'wait-ended') return composeWaitEndedMail(jobId, payload, context);
 
   const composeOne = (visit?: MailedVisit): Promise<Composition> =>
     type === 'barber'

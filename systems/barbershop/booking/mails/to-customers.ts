@@ -1,9 +1,7 @@
-import { DateTime } from 'luxon';
 import type { Roster } from '../../contracts/access.ts';
 import { loadMessages } from '../../languages/files.ts';
 import type { MessageCatalog } from '../../languages/messages.ts';
 import type { Composition } from '../../mail/outbox.ts';
-import { pageLink } from '../../mail/settings.ts';
 import { type BookingContext, nowMsOf } from '../actions/context.ts';
 import { holdUntil } from '../actions/holds.ts';
 import { wantsRatingMails } from '../actions/opt-outs.ts';
@@ -17,10 +15,9 @@ import { findAppointment } from '../store/appointments.ts';
 import { readSettings } from '../store/catalog.ts';
 import { type CustomerRow, findCustomer } from '../store/customers.ts';
 import { readLetterhead } from '../store/shop.ts';
-import { findEntry } from '../store/waiting.ts';
 import { invitationFile } from './icalendar.ts';
 import { cutoffParagraphsOf, nextStepsOf } from './next-steps.ts';
-import { clockLocaleOf, dateText, whenText, wordings } from './wordings.ts';
+import { clockLocaleOf, whenText, wordings } from './wordings.ts';
 
 export const isAboutHold = ({ kind }: AppointmentMail): boolean => kind === 'hold' || kind === 'offer';
 
@@ -145,28 +142,4 @@ function startHoldDeadline(id: number, deadlineMs: number, { database }: Booking
     const hold = await findAppointment(tx, id);
     if (isHold(hold)) await holdUntil(tx, hold, deadlineMs);
   });
-}
-
-export async function composeWaitingMail(id: number, context: BookingContext): Promise<Composition> {
-  const { database, config } = context;
-  const entry = await findEntry(database, id);
-  if (entry === undefined) return 'late';
-  const customer = await findCustomer(database, entry.customer_id);
-  if (!customer?.email) return 'superseded';
-
-  const shop = await readLetterhead(database);
-  const messages = await loadMessages((await readerOf(customer, context)).language, shop.settings);
-  const { t } = messages;
-  const day = dateText(DateTime.fromISO(entry.date), messages);
-  return {
-    id: entry.token,
-    personId: entry.customer_id,
-    shop,
-    messages,
-    to: customer.email,
-    subject: `${t('Waiting list')}: ${day}`,
-    paragraphs: [t('Confirm that you want to hear from us if a time becomes free on {day}.', { day })],
-    action: { label: t('Join the waiting list'), url: pageLink(config, `/waiting/${id}`, entry.token) },
-    closing: t('The same link takes you off the list. If you did not ask for this, ignore this mail.'),
-  };
 }

@@ -12,6 +12,8 @@ export const authorize = {
   changes: isStaff,
   enter: isStaff,
   move: isStaff,
+  previewSwap: isStaff,
+  swap: isStaff,
   mark: isStaff,
   unmarked: isStaff,
   completeUnmarked: isStaff,

@@ -2,7 +2,7 @@ import { sql } from 'holdfast';
 import { slotOccupyingStates } from '../../contracts/states.ts';
 import { notFoundError } from '../../responses.ts';
 import { compareNameMatches, nameMatchOf } from '../core/name-match.ts';
-import { looseKeyOf, looseSpellings, searchKeyOf } from '../core/people.ts';
+import { looseKeyOf, looseSpellings, searchKeyOf, walkInNames } from '../core/people.ts';
 import { limits } from '../limits.ts';
 import { callingCodeOf, phoneReaderFor } from '../phones.ts';
 import { readAliases } from './aliases.ts';
@@ -42,11 +42,12 @@ export const requireVisibleCustomer = (
 
 type Candidate = Pick<CustomerRow, 'id' | 'name' | 'phone' | 'search'>;
 
-/** A guest who has only asked for a link is not a customer yet. */
+/** A guest who has only asked for a link is not a customer yet, and nor is a walk-in without any details. */
 const knownCustomers = (from: BookingDatabaseReader, onlyBarberId: number | undefined) =>
   visibleCustomers(from, onlyBarberId)
     .clearSelect()
     .select(['id', 'name', 'phone', 'search'])
+    .where((eb) => eb('name', 'not in', walkInNames).or('phone', '!=', '').or('email', 'is not', null))
     .where((eb) => {
       const bookings = eb
         .selectFrom('appointments')

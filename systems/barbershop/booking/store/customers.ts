@@ -163,9 +163,6 @@ export async function setCustomerLanguage(
   await tx.updateTable('customers').set({ language, locale }).where('id', '=', id).execute();
 }
 
-export const dependentsOf = (from: BookingDatabaseReader, accountId: number): Promise<CustomerRow[]> =>
-  from.selectFrom('customers').selectAll().where('guardian_id', '=', accountId).execute();
-
 /** Deletes a guest's record, and passes their waiting list entries, aliases and messages to another. */
 export async function replaceGuest(tx: BookingTransaction, guestId: number, intoId: number): Promise<void> {
   for (const table of ['waiting', 'customer_aliases', 'texts'] as const)

@@ -37,8 +37,13 @@ export const idsOf = (customers: readonly CustomerRow[]): number[] => customers.
 export const isManagedBy = (accountId: number, { id, is_provisional }: CustomerRow): boolean =>
   id === accountId || (isGuest(id) && is_provisional === 0);
 
+/** The others whose bookings an account can see and change. */
+export async function relativesOf(from: BookingDatabaseReader, accountId: number): Promise<CustomerRow[]> {
+  const family = await familyOf(from, accountId);
+  return family.filter((member) => member.id !== accountId && isManagedBy(accountId, member));
+}
+
 /** The ids of the customers whose bookings an account can see and change. */
 export async function idsManagedBy(from: BookingDatabaseReader, accountId: number): Promise<number[]> {
-  const family = await familyOf(from, accountId);
-  return [accountId, ...idsOf(family.filter((member) => isManagedBy(accountId, member)))];
+  return [accountId, ...idsOf(await relativesOf(from, accountId))];
 }

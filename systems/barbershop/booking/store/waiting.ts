@@ -51,6 +51,9 @@ export async function updateEntry(
   await tx.updateTable('waiting').set(values).where('id', '=', id).execute();
 }
 
+export const allEntries = (from: BookingDatabaseReader): Promise<Entry[]> =>
+  from.selectFrom('waiting').selectAll().execute();
+
 export const entriesOf = (from: BookingDatabaseReader, customerIds: readonly number[]): Promise<Entry[]> =>
   from.selectFrom('waiting').selectAll().where('customer_id', 'in', customerIds).orderBy('date').execute();
 

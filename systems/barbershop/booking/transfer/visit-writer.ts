@@ -4,6 +4,7 @@ import { AppointmentChanged } from '../../events.ts';
 import { eventPayloadOf } from '../actions/changes.ts';
 import { addRatings } from '../actions/rate.ts';
 import { scheduleAppointmentReminder } from '../actions/reminders.ts';
+import { endWaitsServedBy } from '../actions/served-waits.ts';
 import type { Appointment } from '../core/appointment.ts';
 import { insertAppointments } from '../store/appointment-writes.ts';
 import type { BookingTransaction } from '../store/database.ts';
@@ -20,7 +21,7 @@ export interface AcceptedVisit {
   readonly customer: DirectoryEntry | undefined;
 }
 
-/** Stores imported visits. Unlike a booking, that sends no mail and posts no notice. */
+/** Stores imported visits. Unlike a booking, that sends no confirmation and posts no notice. */
 export class VisitWriter {
   readonly #tx: BookingTransaction;
   readonly #reminderClock: Clock | undefined;
@@ -50,6 +51,7 @@ export class VisitWriter {
       rows.map((row) => ({ ...row, hasReminder })),
     );
     await this.#tx.publish(AppointmentChanged, ...stored.map(eventPayloadOf));
+    await endWaitsServedBy(this.#tx, stored);
     await this.remind(stored.filter(({ state }) => state === 'confirmed'));
   }
 

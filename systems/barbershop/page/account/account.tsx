@@ -27,7 +27,7 @@ export function AccountPage({ session }: { readonly session: Session }) {
         })}{' '}
         · {t(types[session.userType])}
       </p>
-      {hasMail && <EmailAddress />}
+      {hasMail && <EmailAddress userId={session.userId} />}
       {hasMail && session.userType !== 'customer' && <BookingMails id={session.userId} />}
       <Password />
       <section>

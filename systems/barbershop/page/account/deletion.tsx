@@ -1,17 +1,22 @@
 import { useEffect, useState } from 'react';
+import { isGuest } from '../../contracts/states.ts';
+import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
 import { DialogButton } from '../controls/actions.tsx';
 import { ErrorMessage } from '../controls/form.tsx';
+import { Link } from '../controls/link.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
 import { t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
 import { formatDay, formatTime } from '../foundation/times.ts';
 import { useAsyncAction } from '../foundation/use-attempt.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { deleteAccount } from '../session/account.ts';
-import { authenApi, gatewayApi } from '../session/clients.ts';
+import { authenApi, bookingApi, gatewayApi } from '../session/clients.ts';
 import { requestDeletion } from '../session/deletion.ts';
-import type { Session } from '../session/session.ts';
+import { type Session, sessionStore } from '../session/session.ts';
 import { useShopState } from '../shop/shop.tsx';
+import { isUpcoming, VisitSummary } from '../shop/visit-summary.tsx';
 
 const consequences = {
   open: translatable('Your account, appointments and conversations are deleted, also for the other side.'),
@@ -80,8 +85,18 @@ interface ConfirmationProps {
 
 function Confirmation({ schedule, close }: ConfirmationProps) {
   const [problem, attempt] = useAsyncAction();
+  const loaded = useAsyncValue(loadVisitsOfRelatives);
+  if (loaded.value === undefined && !loaded.hasFailed) return <LoadingPlaceholder loaded={loaded} />;
+
   return (
     <>
+      {loaded.value === undefined ? (
+        <p className="banner doubtful">
+          {t('Appointments for other people stay booked. We could not check whether you have any.')}
+        </p>
+      ) : (
+        <StayingVisits visits={loaded.value} />
+      )}
       <p>{t('Deleting it now cannot be undone, and you must cancel upcoming appointments first.')}</p>
       {schedule && (
         <p>
@@ -104,6 +119,37 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
           {t('Delete it now')}
         </button>
       </div>
+    </>
+  );
+}
+
+async function loadVisitsOfRelatives(): Promise<Visit[]> {
+  if (sessionStore.value?.userType !== 'customer') return [];
+
+  const { visits } = await bookingApi.myVisits();
+  return visits.filter(
+    (visit) => isGuest(visit.customer_id) && isUpcoming(visit) && visit.held_until === null,
+  );
+}
+
+/** A deletion cancels nothing for a child, and afterwards no account shows their appointments. */
+function StayingVisits({ visits }: { readonly visits: readonly Visit[] }) {
+  if (visits.length === 0) return null;
+  return (
+    <>
+      <p className="banner doubtful">
+        {t(
+          'These appointments stay booked when your account is gone. Cancel them first if nobody will come.',
+        )}
+      </p>
+      <ul className="rows">
+        {visits.map((visit) => (
+          <li key={visit.id}>
+            <VisitSummary visit={visit} showsCustomer />
+            <Link to={`/visit/${visit.id}`}>{t('Reschedule or cancel')}</Link>
+          </li>
+        ))}
+      </ul>
     </>
   );
 }

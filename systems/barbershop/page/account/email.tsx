@@ -1,13 +1,24 @@
 import { useCallback } from 'react';
 import { ActionButton } from '../controls/actions.tsx';
-import { Form, FormField, SubmitButton } from '../controls/form.tsx';
+import { ErrorMessage, Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
 import { currentLanguage, t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
+import { unsentEmail } from '../session/account.ts';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import { withFreshSession } from '../session/fresh-session.tsx';
 
-export function EmailAddress() {
+export function EmailAddress({ userId }: { readonly userId: number }) {
   const { value, reload } = useAsyncValue(authenApi.email);
+  const lastUnsent = useStore(unsentEmail);
+  const unsent = lastUnsent?.userId === userId ? lastUnsent : undefined;
+
+  async function send({ email = '' }: FormValues): Promise<void> {
+    await withFreshSession(() => authenApi.setEmail({ email, language: currentLanguage() }));
+    unsentEmail.set(undefined);
+    reload();
+  }
+
   return (
     <section>
       <h2>{t('Email')}</h2>
@@ -17,12 +28,20 @@ export function EmailAddress() {
           : t('You get no mails until you confirm an address.')}{' '}
         {value?.pending && t('Open the link that we sent to {email}.', { email: value.pending })}
       </p>
-      <Form
-        send={({ email = '' }) =>
-          withFreshSession(() => authenApi.setEmail({ email, language: currentLanguage() })).then(reload)
-        }
-      >
-        <FormField label={t('Email address')} name="email" type="email" autoComplete="email" />
+      {unsent && (
+        <ErrorMessage>
+          {t('Your account is ready, but we could not send the link to confirm your address.')}{' '}
+          {unsent.problem}
+        </ErrorMessage>
+      )}
+      <Form send={send}>
+        <FormField
+          label={t('Email address')}
+          name="email"
+          type="email"
+          autoComplete="email"
+          defaultValue={unsent?.email}
+        />
         <SubmitButton>{t('Send confirmation link')}</SubmitButton>
       </Form>
     </section>

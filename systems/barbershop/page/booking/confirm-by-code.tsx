@@ -30,9 +30,9 @@ export function ConfirmByCode({ visit, request, booker }: HoldProps) {
     isGone ? undefined : limits.holdRefreshMs,
   );
   useEffect(() => {
-    if (value?.status === 'accepted') booker.finish({ kind: 'accepted', visit });
+    if (value?.status === 'accepted') booker.finish({ kind: 'accepted', visit, request });
     if (value?.status === 'gone') setGone(true);
-  }, [value, booker, visit]);
+  }, [value, booker, visit, request]);
 
   const startAgain = (): Promise<void> =>
     booker.release().then(() => goToStep('details', { replace: true }));
@@ -88,7 +88,7 @@ function CodeForm({ request, booker, failed }: Omit<HoldProps, 'visit'> & { read
         remembers_device: remembers !== undefined,
       });
       booker.reloadRegular();
-      booker.finish({ kind: 'booked', visit });
+      booker.finish({ kind: 'booked', visit, request });
     } catch (error) {
       const refusal = error instanceof HoldfastError ? refusalIn(error.publicDetails) : undefined;
       if (refusal?.code === 'too_many_codes') setLockout(userFacingErrorMessageOf(error));

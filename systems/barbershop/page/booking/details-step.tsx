@@ -10,6 +10,7 @@ import { errorCodeOf } from '../foundation/problems.ts';
 import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
 import { PrivacyLink } from '../shop/legal.tsx';
 import { reloadShop, useShop } from '../shop/shop.tsx';
+import { plusHours } from '../shop/shop-format.ts';
 import {
   AccountNeeded,
   type BookerProps,
@@ -91,7 +92,11 @@ function DetailsForm({ order, booker, refused }: DetailsFormProps) {
     await booker.release();
     if (hasAccount()) return navigate(`/visit/${(await bookingApi.reserve(wanted)).id}`, { replace: true });
     if (regular !== null)
-      return finish({ kind: 'booked', visit: await anonymousBookingApi.reserveAsRegular(wanted) });
+      return finish({
+        kind: 'booked',
+        visit: await anonymousBookingApi.reserveAsRegular(wanted),
+        request: wanted,
+      });
 
     const request = { ...wanted, guest: guestIn(fields) };
     finish({ kind: 'held', visit: await anonymousBookingApi.reserve(request), request });
@@ -112,13 +117,17 @@ function DetailsForm({ order, booker, refused }: DetailsFormProps) {
       {regular?.has_phone === false && <PhoneField draft={draft} />}
       <FormField label={t('Note for your barber (optional)')} {...keptIn(draft, 'note')} required={false} />
       <small>
-        {hours > 0 &&
-          t('You can change or cancel online until {hours, plural, one {# hour} other {# hours}} before.', {
-            hours,
-          })}{' '}
-        <PrivacyLink />
+        {hours > 0 && cutoffText(order.starts_at, hours)} <PrivacyLink />
       </small>
       <SubmitButton>{t('Book this time')}</SubmitButton>
     </Form>
   );
+}
+
+function cutoffText(startsAt: string, hours: number): string {
+  if (Date.parse(plusHours(startsAt, -hours)) < Date.now())
+    return t('This time is so soon that you cannot change or cancel it online once it is confirmed.');
+  return t('You can change or cancel online until {hours, plural, one {# hour} other {# hours}} before.', {
+    hours,
+  });
 }

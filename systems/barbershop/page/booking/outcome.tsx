@@ -1,21 +1,34 @@
+import { useCallback } from 'react';
+import { upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { BookingRequest, Visit } from '../../contracts/visits.ts';
+import type { IconName } from '../controls/icons.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
 import { richText, t } from '../foundation/language.ts';
-import { useShop } from '../shop/shop.tsx';
+import { limits } from '../foundation/limits.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
+import { anonymousBookingApi } from '../session/clients.ts';
+import { EndPage, unlessGone } from '../shop/end-page.tsx';
 import { StatusCard } from '../shop/status-card.tsx';
+import { isUpcoming, stateText } from '../shop/visit-summary.tsx';
 import { AddToCalendar } from './add-to-calendar.tsx';
 import type { BookerProps } from './booker.tsx';
 import { ConfirmByCode, MissingMailHint } from './confirm-by-code.tsx';
 import { goToStep } from './steps.ts';
 import { VisitTicket } from './ticket.tsx';
 
-/** What became of a guest's request. An `accepted` hold was confirmed elsewhere, so its state is unknown. */
+/** A guest's request, and its visit as it was then. An `accepted` hold was confirmed elsewhere. */
+interface VisitOutcome<Kind> {
+  readonly kind: Kind;
+  readonly visit: Visit;
+  readonly request: BookingRequest;
+}
+
 export type BookingOutcome =
-  | { readonly kind: 'booked' | 'accepted'; readonly visit: Visit }
-  | { readonly kind: 'held'; readonly visit: Visit; readonly request: BookingRequest }
+  | VisitOutcome<'booked' | 'accepted'>
+  | VisitOutcome<'held'>
   | { readonly kind: 'waiting'; readonly email: string };
 
 export function OutcomePage({ outcome, booker }: BookerProps & { readonly outcome: BookingOutcome }) {
-  const { auto_confirm: isAutomatic } = useShop().settings;
   if (outcome.kind === 'held') return <ConfirmByCode {...outcome} booker={booker} />;
   if (outcome.kind === 'waiting')
     return (
@@ -33,13 +46,42 @@ export function OutcomePage({ outcome, booker }: BookerProps & { readonly outcom
       </StatusCard>
     );
 
-  const { visit, kind } = outcome;
+  return <BookedVisit {...outcome} booker={booker} />;
+}
+
+const readVisitOf = async (request: BookingRequest): Promise<Visit> =>
+  request.guest === undefined
+    ? anonymousBookingApi.visitRequestedAsRegular({ request })
+    : anonymousBookingApi.requestedVisit({ request });
+
+/** The tab can stay open for days, so it follows the visit. */
+function BookedVisit({
+  kind,
+  visit: booked,
+  request,
+  booker,
+}: BookerProps & VisitOutcome<'booked' | 'accepted'>) {
+  const loaded = useAsyncValue(
+    useCallback(() => unlessGone(readVisitOf(request)), [request]),
+    limits.appointmentsRefreshMs,
+  );
+  // What the tab knows of an accepted hold is out of date already.
+  const known = kind === 'booked' ? booked : undefined;
+  const visit = loaded.value === undefined ? known : loaded.value;
+
+  if (visit === undefined) return <LoadingPlaceholder loaded={loaded} />;
+  if (visit === null)
+    return (
+      <EndPage title={t('This page no longer shows your booking')}>
+        {t('The link in your mail shows your booking, and lets you change it.')}
+      </EndPage>
+    );
+
   const isRemembered = kind === 'booked' && booker.regular?.name === visit.customer;
-  const isConfirmed = kind === 'accepted' ? isAutomatic : visit.state === 'confirmed';
   return (
-    <StatusCard icon="check" {...wordsOf(kind, visit)}>
-      <VisitTicket visit={visit} hidesState={kind === 'accepted'} />
-      {isConfirmed && <AddToCalendar visit={visit} />}
+    <StatusCard {...headerOf(kind, visit)}>
+      <VisitTicket visit={visit} />
+      {visit.state === 'confirmed' && isUpcoming(visit) && <AddToCalendar visit={visit} />}
       <button type="button" onClick={() => goToStep('services')}>
         {t('Go to the shop')}
       </button>
@@ -52,13 +94,27 @@ export function OutcomePage({ outcome, booker }: BookerProps & { readonly outcom
   );
 }
 
-function wordsOf(kind: 'booked' | 'accepted', { state }: Visit): { title: string; lead: string } {
+function headerOf(
+  kind: 'booked' | 'accepted',
+  visit: Visit,
+): { icon: IconName; title: string; lead?: string } {
+  if (!upcomingAppointmentStates.includes(visit.state))
+    return { icon: 'calendar', title: stateText(visit) };
   if (kind === 'accepted')
     return {
+      icon: 'check',
       title: t('Thank you for confirming'),
       lead: t('The link in your mail shows your booking, and lets you change it.'),
     };
-  if (state === 'requested')
-    return { title: t('Request received'), lead: t('We will write again when your barber has answered.') };
-  return { title: t('You are booked'), lead: t('We are mailing you a link to reschedule or cancel.') };
+  if (visit.state === 'requested')
+    return {
+      icon: 'check',
+      title: t('Request received'),
+      lead: t('We will write again when your barber has answered.'),
+    };
+  return {
+    icon: 'check',
+    title: t('You are booked'),
+    lead: t('We are mailing you a link to reschedule or cancel.'),
+  };
 }

@@ -7,20 +7,14 @@ import { StarRating } from '../shop/stars.tsx';
 import { StateBadge } from '../shop/visit-summary.tsx';
 
 /** An appointment as its customer sees it. */
-export function VisitTicket({
-  visit,
-  hidesState,
-}: {
-  readonly visit: Visit;
-  readonly hidesState?: boolean;
-}) {
+export function VisitTicket({ visit }: { readonly visit: Visit }) {
   return (
     <div className="ticket" role="status">
       <div className="heading">
         <p className="what">
           <b>{dayText(visit.starts_at)}</b> {spanText(visit)}
         </p>
-        {!hidesState && <StateBadge visit={visit} />}
+        <StateBadge visit={visit} />
       </div>
       <ul className="facts">
         <li>

@@ -1,6 +1,7 @@
 import { ApiError } from 'holdfast/client';
 import type { SeenVisit } from '../../contracts/desk.ts';
 import { refusalIn } from '../../contracts/refusals.ts';
+import { upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
 
 /** Names a visit in a request, which the shop refuses if another desk has changed it since. */
@@ -8,6 +9,9 @@ export function asSeen(visit: Visit): { id: number; seen: SeenVisit } {
   const { id, employee_id, starts_at, ends_at, price, services } = visit;
   return { id, seen: { employee_id, starts_at, ends_at, price, services } };
 }
+
+export const canMove = ({ state, held_until }: Visit): boolean =>
+  held_until === null && upcomingAppointmentStates.includes(state);
 
 export const isChangedMeanwhile = (error: unknown): boolean =>
   error instanceof ApiError && refusalIn(error.publicDetails)?.code === 'visit_changed';

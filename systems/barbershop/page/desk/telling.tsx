@@ -11,10 +11,14 @@ interface TellingProps {
   readonly customer: ReachableCustomer | undefined;
   /** Whether this change is one that is mailed. */
   readonly isMailed: boolean;
+  /** The name of its field, in a form about several customers. */
+  readonly field?: string;
 }
 
+const untoldField = 'is_untold';
+
 /** Says how the customer hears of a change, and lets the desk hold the mail back. */
-export function Telling({ customer, isMailed }: TellingProps) {
+export function Telling({ customer, isMailed, field = untoldField }: TellingProps) {
   const [isTold, setTold] = useState(true);
   // Without `gets_mail`, a mail may still be sent later, and an account has a chat.
   const hasChoice =
@@ -27,7 +31,7 @@ export function Telling({ customer, isMailed }: TellingProps) {
           {t('Tell the customer')}
         </Checkbox>
       )}
-      {hasChoice && !isTold && <input type="hidden" name="is_untold" />}
+      {hasChoice && !isTold && <input type="hidden" name={field} />}
       {hasChoice && isTold && customer?.gets_mail ? (
         <p>{t('The customer gets a mail.')}</p>
       ) : (
@@ -41,6 +45,6 @@ export function Telling({ customer, isMailed }: TellingProps) {
 }
 
 /** Reads the choice in a form with a `Telling`. A customer is told unless the user has unticked it. */
-export const tellingIn = (fields: FormValues): { tell_customer: boolean } => ({
-  tell_customer: !('is_untold' in fields),
+export const tellingIn = (fields: FormValues, field = untoldField): { tell_customer: boolean } => ({
+  tell_customer: !(field in fields),
 });

@@ -27,9 +27,10 @@ import { isLocked } from './books.ts';
 import { SamePersonNotice } from './merge.tsx';
 import { MoveForm } from './move-form.tsx';
 import { explainOverlap } from './placement-form.tsx';
-import { asSeen, isChangedMeanwhile, type VisitFormProps } from './seen.ts';
+import { asSeen, canMove, isChangedMeanwhile, type VisitFormProps } from './seen.ts';
 import { SeriesForm } from './series-form.tsx';
 import { StaffNoteForm } from './staff-note-form.tsx';
+import { SwapChoice } from './swap-choice.tsx';
 import { type ReachableCustomer, Telling, tellingIn } from './telling.tsx';
 import { useNow } from './use-now.ts';
 
@@ -51,7 +52,7 @@ interface VisitDialogProps {
   readonly close: () => void;
 }
 
-type TaskKind = 'move' | 'amend' | 'repeat' | 'note';
+type TaskKind = 'move' | 'swap' | 'amend' | 'repeat' | 'note';
 
 /** An appointment as the staff see it. */
 export function VisitDialog({ visit, hasClash, reload, close }: VisitDialogProps) {
@@ -93,10 +94,11 @@ export function VisitDialog({ visit, hasClash, reload, close }: VisitDialogProps
       )}
       {problem !== '' && <ErrorMessage>{problem}</ErrorMessage>}
       {task === undefined && <Actions {...form} customer={customer} begin={begin} />}
-      {task?.kind === 'note' && <StaffNoteForm {...form} />}
+      {task?.kind === 'note' && <StaffNoteForm visit={visit} reload={reload} saved={close} />}
       {task?.kind === 'amend' && <AmendForm {...form} customer={customer} />}
       {task?.kind === 'repeat' && <SeriesForm {...form} />}
       {task?.kind === 'move' && <MoveForm {...form} customer={customer} />}
+      {task?.kind === 'swap' && <SwapChoice {...form} />}
       {customer && (
         <p>
           <CustomerContact customer={customer} /> ·{' '}
@@ -140,10 +142,15 @@ function Actions({ visit, customer, settle, begin }: ActionsProps) {
             {t(label)}
           </ActionButton>
         ))}
-      {isOpen && !isHeld && (
-        <button type="button" onClick={() => begin('move')}>
-          {t('Move')}
-        </button>
+      {canMove(visit) && (
+        <>
+          <button type="button" onClick={() => begin('move')}>
+            {t('Move')}
+          </button>
+          <button type="button" onClick={() => begin('swap')}>
+            {t('Swap')}
+          </button>
+        </>
       )}
       {slotOccupyingStates.includes(state) && !isHeld && !isLocked(visit) && (
         <button type="button" onClick={() => begin('amend')}>

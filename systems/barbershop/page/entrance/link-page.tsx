@@ -3,15 +3,13 @@ import { Form, FormField, type FormValues, SubmitButton } from '../controls/form
 import { LoadingPlaceholder } from '../controls/notice.tsx';
 import { navigate } from '../foundation/address.ts';
 import { richText, t } from '../foundation/language.ts';
-import { useStore } from '../foundation/store.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
-import { asFieldProblems, beginSession, offerEmail } from '../session/account.ts';
-import { anonymousAuthenApi, authenApi } from '../session/clients.ts';
-import { sessionStore } from '../session/session.ts';
+import { asFieldProblems, beginSession, checkEmail, offerEmail } from '../session/account.ts';
+import { anonymousAuthenApi } from '../session/clients.ts';
 import { EndPage, unlessGone } from '../shop/end-page.tsx';
 import { PageHeading } from '../shop/title.tsx';
 import { AccountFields } from './account-fields.tsx';
-import { SignIn } from './entrance.tsx';
+import { ConfirmEmail } from './confirm-email.tsx';
 
 /** Where every link of an account leads. Opening a mailed one changes nothing: it needs a button. */
 export function LinkPage({ token }: { readonly token: string }) {
@@ -41,7 +39,7 @@ export function LinkPage({ token }: { readonly token: string }) {
           {t('Create your account, and then set your working hours.')}
         </Join>
       )}
-      {link?.kind === 'email' && <ConfirmEmail token={token} email={link.email} />}
+      {link?.kind === 'email' && <ConfirmEmail token={token} email={link.email ?? ''} />}
       {link?.kind === 'reset' && (
         <Form
           send={async ({ password = '' }) =>
@@ -98,6 +96,7 @@ function Join({ token, email, title, next, children }: JoinProps) {
     last_name = '',
     email: address,
   }: FormValues): Promise<void> {
+    checkEmail(address);
     await enter(
       await anonymousAuthenApi
         .join({ token, username, password, first_name, last_name })
@@ -112,22 +111,6 @@ function Join({ token, email, title, next, children }: JoinProps) {
       <p className="lead">{children}</p>
       <AccountFields email={email} />
       <SubmitButton>{t('Create account')}</SubmitButton>
-    </Form>
-  );
-}
-
-function ConfirmEmail({ token, email }: { readonly token: string; readonly email: string | null }) {
-  if (useStore(sessionStore) === undefined)
-    return <SignIn reason={t('Sign in to confirm your email address.')} />;
-  return (
-    <Form send={() => authenApi.verifyEmail({ token }).then(() => navigate('/account', { replace: true }))}>
-      <PageHeading>{t('Confirm your email address')}</PageHeading>
-      <p>
-        {t('{email} is added to your account, with any bookings that you made with it as a guest.', {
-          email: email ?? '',
-        })}
-      </p>
-      <SubmitButton>{t('Confirm address')}</SubmitButton>
     </Form>
   );
 }

@@ -1,6 +1,10 @@
 import { ApiError, InvalidInput } from 'holdfast/client';
+import { codedProblem } from '../../contracts/problems.ts';
+import { Email } from '../../contracts/schemas.ts';
+import { navigate } from '../foundation/address.ts';
 import { chosenLanguage, currentLanguage, t } from '../foundation/language.ts';
-import { readLocalStorage } from '../foundation/store.ts';
+import { userFacingErrorMessageOf } from '../foundation/problems.ts';
+import { ObservableStore, readLocalStorage } from '../foundation/store.ts';
 import { anonymousAuthenApi, authenApi, withBearerToken } from './clients.ts';
 import { requestDeletion } from './deletion.ts';
 import { clearUnsentMessages } from './outbox.ts';
@@ -62,14 +66,42 @@ export async function signUp({
   email,
   ...registration
 }: SignUpFormValues & { email?: string }): Promise<void> {
+  checkEmail(email);
   await anonymousAuthenApi.signUp(registration).catch(asFieldProblems);
   await signIn(registration.username, registration.password);
   await offerEmail(email);
 }
 
-/** The new account exists whether or not this succeeds. Its page says if it has no address. */
+/** Marks a form's mistyped address. Call it before the account is created, which ends the form. */
+export function checkEmail(email: string | undefined): void {
+  if (!email || Email.safeParse(email).success) return;
+
+  const { message, details } = codedProblem('bad_email');
+  throw new InvalidInput(message, [{ field: 'email', message, details }]);
+}
+
+/** The address of a new account to which no link could be sent, and why. */
+interface UnsentEmail {
+  readonly userId: number | undefined;
+  readonly email: string;
+  readonly problem: string;
+}
+
+export const unsentEmail = new ObservableStore<UnsentEmail | undefined>(undefined);
+
+/** The new account exists whether or not this succeeds. After a failure, its page keeps the address. */
 export async function offerEmail(email: string | undefined): Promise<void> {
-  if (email) await authenApi.setEmail({ email, language: currentLanguage() }).catch(() => {});
+  if (!email) return;
+  try {
+    await authenApi.setEmail({ email, language: currentLanguage() });
+  } catch (error) {
+    unsentEmail.set({
+      userId: sessionStore.value?.userId,
+      email,
+      problem: userFacingErrorMessageOf(error),
+    });
+    navigate('/account');
+  }
 }
 
 /** Rethrows the refusal of an account form so that the form marks its fields. */

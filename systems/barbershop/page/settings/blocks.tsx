@@ -31,6 +31,8 @@ export function blockTimeText(block: Pick<Block, 'starts_at' | 'ends_at'>): stri
 interface BlockFormProps {
   /** Without it, the owner chooses a barber or the whole shop. */
   readonly barberId: number | undefined;
+  /** The barber with whom that choice begins. Otherwise nobody is chosen. */
+  readonly proposedId?: number;
   /** With a date, the form starts out as one for a part of that day. */
   readonly date?: string;
   readonly saved: () => void;
@@ -52,7 +54,7 @@ export function BlockButton({ label, saved, ...form }: BlockFormProps & { readon
   );
 }
 
-function BlockForm({ barberId, date, saved }: BlockFormProps) {
+function BlockForm({ barberId, proposedId, date, saved }: BlockFormProps) {
   const { barbers } = useShop();
   const [isWholeDays, setWholeDays] = useState(date === undefined);
 
@@ -74,7 +76,13 @@ function BlockForm({ barberId, date, saved }: BlockFormProps) {
         <SelectField
           label={t('Who')}
           name="who"
-          options={[['shop', t('The whole shop')], ...barbers.map(({ id, name }) => [id, name] as const)]}
+          required
+          defaultValue={barbers.find(({ id }) => id === proposedId)?.id ?? ''}
+          options={[
+            ['', t('Please choose')],
+            ['shop', t('The whole shop')],
+            ...barbers.map(({ id, name }) => [id, name] as const),
+          ]}
         />
       )}
       <Checkbox checked={isWholeDays} onChange={({ target }) => setWholeDays(target.checked)}>

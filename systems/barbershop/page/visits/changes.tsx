@@ -47,6 +47,11 @@ export function Changes(props: VisitProps) {
   );
 }
 
+/** On a phone, the times open below the end of the screen. */
+function bringIntoView(section: HTMLElement | null): void {
+  section?.scrollIntoView({ block: 'nearest' });
+}
+
 function OtherTimes(props: VisitProps) {
   const { visit, access } = props;
   const shop = useShop();
@@ -62,7 +67,7 @@ function OtherTimes(props: VisitProps) {
   );
 
   return (
-    <>
+    <section className="stack other-times" ref={bringIntoView}>
       <h2>{t('Choose a time')}</h2>
       <SelectField
         label={t('Barber')}
@@ -78,7 +83,7 @@ function OtherTimes(props: VisitProps) {
         current={isOtherBarber ? undefined : visit.starts_at}
       />
       {time && <MoveDialog {...props} time={time} barberId={barberId} close={() => setTime(undefined)} />}
-    </>
+    </section>
   );
 }
 

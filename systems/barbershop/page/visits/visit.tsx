@@ -11,6 +11,7 @@ import { limits } from '../foundation/limits.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
 import { EndPage, unlessGone } from '../shop/end-page.tsx';
+import { whenText } from '../shop/shop-format.ts';
 import { StatusCard } from '../shop/status-card.tsx';
 import { OwnTextSwitch } from '../shop/text-switch.tsx';
 import { isUpcoming } from '../shop/visit-summary.tsx';
@@ -55,11 +56,7 @@ export function VisitPage({ id, token }: Access) {
     <StatusCard
       icon="calendar"
       title={isHeld ? t('Confirm your booking') : t('Your appointment')}
-      lead={
-        !isHeld &&
-        visit.state === 'requested' &&
-        t('There is nothing more to do. Your barber will answer your request.')
-      }
+      lead={leadOf(visit)}
     >
       <VisitTicket visit={visit} />
       {isHeld && (
@@ -87,6 +84,12 @@ export function VisitPage({ id, token }: Access) {
       {!isHeld && isGuestsLink(visit, access) && <RememberDevice access={access} name={visit.customer} />}
     </StatusCard>
   );
+}
+
+function leadOf({ state, held_until: heldUntil }: Visit): string | undefined {
+  if (heldUntil !== null) return t('We hold it until {when}.', { when: whenText(heldUntil) });
+  if (state === 'requested') return t('There is nothing more to do. Your barber will answer your request.');
+  return undefined;
 }
 
 const isGuestsLink = (visit: Visit, { token }: Access): boolean =>

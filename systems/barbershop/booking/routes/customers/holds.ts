@@ -15,7 +15,7 @@ import { addDevice } from '../../store/devices.ts';
 import { shownVisit } from '../../views.ts';
 import { requireSameOrigin, setDeviceCookie } from './regulars.ts';
 
-/** What the browser that has asked for a hold can do without the mailed link. */
+/** What the browser that has asked for a time can do without the mailed link. */
 export const holdHandlers = {
   releaseHold: (request, { database }) =>
     database.transaction().execute(async (tx) => {
@@ -28,6 +28,13 @@ export const holdHandlers = {
     if (appointment === undefined) return { status: 'gone' };
     if (!isHold(appointment)) return { status: 'accepted' };
     return { status: appointment.heldUntilMs > nowMsOf(context) ? 'held' : 'gone' };
+  },
+
+  async requestedVisit({ request }, context) {
+    const { database } = context;
+    const appointment = await findRequested(database, request);
+    if (appointment === undefined) throw notFoundError('Appointment');
+    return shownVisit(database, appointment, await fetchRoster(context));
   },
 
   async acceptByCode({ request, code, remembers_device: remembers }, context) {

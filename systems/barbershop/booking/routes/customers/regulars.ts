@@ -3,7 +3,7 @@ import { crossSiteCredentialsError, isCrossSiteWrite } from 'holdfast/service';
 import { isGuest } from '../../../contracts/states.ts';
 import { mailIsOffError } from '../../../mail/send.ts';
 import { mailDeliveryOf, publicOriginOf } from '../../../mail/settings.ts';
-import { enforce, permissionDeniedError, refusalError } from '../../../responses.ts';
+import { enforce, notFoundError, permissionDeniedError, refusalError } from '../../../responses.ts';
 import { type Admission, admitRegular } from '../../actions/admission.ts';
 import { requireNotBlocked } from '../../actions/block.ts';
 import { bookOnline, placeOnline, requestKeyOf } from '../../actions/book.ts';
@@ -43,7 +43,7 @@ export function setDeviceCookie(secret: string, context: CookieContext): void {
   });
 }
 
-/** A remembered device books for one guest without a mail to confirm. It can read and change no visit. */
+/** A remembered device books for one guest without a mail to confirm. Its cookie alone opens no visit. */
 export const regularHandlers = {
   async rememberGuest(access, context) {
     // Only the mailed link proves the address.
@@ -78,6 +78,14 @@ export const regularHandlers = {
         employee_id: latest?.employeeId,
       },
     };
+  },
+
+  async visitRequestedAsRegular({ request }, context) {
+    const { database } = context;
+    const guest = await findGuestOfDevice(database, context.request.cookies[cookieName], nowMsOf(context));
+    const appointment = guest && (await findByRequestKey(database, requestKeyOf(request, guest.id)));
+    if (appointment === undefined) throw notFoundError('Appointment');
+    return shownVisit(database, appointment, await fetchRoster(context));
   },
 
   async reserveAsRegular(input, context) {

@@ -19,9 +19,9 @@ import { appointmentsOf, findAppointment, findByRequestKey } from '../../store/a
 import { readCatalog } from '../../store/catalog.ts';
 import { setCustomerLanguage } from '../../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../../store/database.ts';
-import { familyOf, idsManagedBy, idsOf } from '../../store/families.ts';
+import { familyOf, idsManagedBy, idsOf, relativesOf } from '../../store/families.ts';
 import { entriesOf } from '../../store/waiting.ts';
-import { shownEntry, shownVisit, shownVisits } from '../../views.ts';
+import { shownEntry, shownRelative, shownVisit, shownVisits } from '../../views.ts';
 
 /** What customers do, signed in or with the link from a mail. */
 export const customerHandlers = {
@@ -60,6 +60,10 @@ export const customerHandlers = {
       waiting: waiting.filter((entry) => entry.offer_id === null).map(shownEntry),
     };
   },
+
+  myRelatives: async (_, { database, user }) => (await relativesOf(database, user.id)).map(shownRelative),
+
+  relativesOf: async ({ id }, { database }) => (await relativesOf(database, id)).map(shownRelative),
 
   async visit(access, context) {
     const { database, guard } = context;

@@ -4,19 +4,18 @@ import { amendAppointment } from '../../actions/amend.ts';
 import { checkNoteAsSeen } from '../../actions/as-seen.ts';
 import { requestKeyOf } from '../../actions/book.ts';
 import { admitAtDesk, confirmAtDesk, placeAtDesk } from '../../actions/book-at-desk.ts';
-import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import type { BookingHandlers } from '../../actions/context.ts';
 import { DeskAccess, requireCovered } from '../../actions/desk-access.ts';
 import { markAppointment } from '../../actions/mark.ts';
 import { moveAppointment } from '../../actions/move.ts';
+import { planSwap, swapAppointments } from '../../actions/swap.ts';
 import { newOrder, orderToMove, orderToReschedule } from '../../core/orders.ts';
 import { checkExpectedTerms } from '../../core/quotes.ts';
 import { checkMovable } from '../../core/transitions.ts';
-import { readMailReach } from '../../mails/reach.ts';
 import { addAppointment, writeAppointment } from '../../store/appointment-writes.ts';
 import { findByRequestKey } from '../../store/appointments.ts';
 import { readCatalog } from '../../store/catalog.ts';
-import { findCustomer } from '../../store/customers.ts';
-import { visitForStaff } from '../../views.ts';
+import { shownPlace, visitForStaff } from '../../views.ts';
 
 /** The bookings that staff enter and change. */
 export const deskVisitHandlers = {
@@ -43,7 +42,6 @@ export const deskVisitHandlers = {
 
   async move(input, context) {
     const access = await DeskAccess.of(context);
-    const getsMail = await readMailReach(access.roster, context);
 
     await context.guard.write([userLockKey(input.employee_id)], async (tx) => {
       const appointment = await requireCovered(tx, input, access, context);
@@ -53,16 +51,28 @@ export const deskVisitHandlers = {
       const order = enforce(orderOf(await readCatalog(tx, access.roster), appointment, input.employee_id));
       const placement = await placeAtDesk(tx, order, input, access, context);
       enforce(checkExpectedTerms(placement, input.barber_terms));
-
-      // No mail is sent about a time that is over.
-      const customer = await findCustomer(tx, appointment.customerId);
-      const isReachable =
-        customer !== undefined && getsMail(customer) && placement.endsAtMs > nowMsOf(context);
-      await moveAppointment(tx, appointment, placement, context, {
-        tellsCustomer: input.tell_customer,
-        isReachable,
-      });
+      await moveAppointment(tx, appointment, placement, context, { tellsCustomer: input.tell_customer });
     });
+  },
+
+  async previewSwap({ id, other_id: otherId }, context) {
+    const { database } = context;
+    const access = await DeskAccess.of(context);
+    const visits = [
+      await access.requireAppointment(database, id),
+      await access.requireAppointment(database, otherId),
+    ] as const;
+
+    // The swap itself asks about a closed time, which staff can allow.
+    const [visit, other] = await planSwap(database, visits, true, access, context);
+    return { visit: shownPlace(visit), other: shownPlace(other) };
+  },
+
+  async swap({ other, outside_hours: isOutsideHoursAllowed, ...visit }, context) {
+    const access = await DeskAccess.of(context);
+    await context.guard.write([], (tx) =>
+      swapAppointments(tx, [visit, other], isOutsideHoursAllowed, access, context),
+    );
   },
 
   async mark({ id, seen, action, reason, tell_customer: tellsCustomer }, context) {

@@ -1,18 +1,21 @@
 import { ApiError } from 'holdfast/client';
 import { useCallback, useState } from 'react';
+import type { Visit } from '../../../contracts/visits.ts';
 import { Form, type FormValues, SubmitButton } from '../../controls/form.tsx';
 import { Modal } from '../../controls/modal.tsx';
 import { otherTermsOf, TermsOffer } from '../../desk/other-terms.tsx';
-import { minutesOf, type Period } from '../../desk/periods.ts';
+import { minutesOf } from '../../desk/periods.ts';
+import { Placement } from '../../desk/placement.tsx';
 import { overlapText } from '../../desk/placement-form.tsx';
-import { asSeen } from '../../desk/seen.ts';
+import { asSeen, isChangedMeanwhile } from '../../desk/seen.ts';
+import { SwapForm } from '../../desk/swap-form.tsx';
 import { Telling, tellingIn } from '../../desk/telling.tsx';
 import { t } from '../../foundation/language.ts';
 import { userFacingErrorMessageOf } from '../../foundation/problems.ts';
 import { useAsyncValue } from '../../foundation/use-loaded.ts';
 import { bookingApi } from '../../session/clients.ts';
 import { useShop } from '../../shop/shop.tsx';
-import { dayText, moneyText, nameText, spanText } from '../../shop/shop-format.ts';
+import { moneyText, nameText } from '../../shop/shop-format.ts';
 import { type Drop, isOutsideHours, isTaken, withLength } from './drops.ts';
 
 interface DropDialogProps {
@@ -23,7 +26,12 @@ interface DropDialogProps {
 }
 
 /** Shows what a drop would change, and who hears of it, before anything is saved. */
-export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
+export function DropDialog(props: DropDialogProps) {
+  const { partner } = props.drop;
+  return partner === undefined ? <ChangeDialog {...props} /> : <SwapDialog {...props} partner={partner} />;
+}
+
+function ChangeDialog({ drop: dropped, saved, refused }: DropDialogProps) {
   const shop = useShop();
   const { visit, kind, column } = dropped;
   const { customer_id: customerId } = visit;
@@ -99,22 +107,16 @@ export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
   );
 }
 
-function Placement({
-  period,
-  barber,
-  price,
-}: {
-  readonly period: Period;
-  readonly barber: string;
-  readonly price: string;
-}) {
-  const length = t('{minutes} min', { minutes: Math.round(minutesOf(period)) });
+function SwapDialog({ drop, partner, saved, refused }: DropDialogProps & { readonly partner: Visit }) {
+  const settle = (request: Promise<unknown>): Promise<void> =>
+    request.then(saved, (error: unknown) => {
+      if (!isChangedMeanwhile(error)) throw error;
+      refused(userFacingErrorMessageOf(error));
+    });
+
   return (
-    <>
-      <b>
-        {dayText(period.starts_at, 'short')}, {spanText(period)}
-      </b>{' '}
-      <small>{[barber, length, price].join(' · ')}</small>
-    </>
+    <Modal title={t('Swap two appointments?')} close={() => refused()}>
+      <SwapForm visit={drop.visit} other={partner} settle={settle} back={() => refused()} />
+    </Modal>
   );
 }

@@ -2,6 +2,7 @@ import { slotOccupyingStates, upcomingAppointmentStates } from '../../../contrac
 import type { Visit } from '../../../contracts/visits.ts';
 import { isLocked } from '../../desk/books.ts';
 import { minutesOf, overlap, type Period, periodFrom } from '../../desk/periods.ts';
+import { canMove } from '../../desk/seen.ts';
 import type { GridColumn, GridLayout } from './layout.ts';
 
 const stepMinutes = 5;
@@ -18,16 +19,16 @@ export interface Grip {
 /** Where a dragged visit would be. */
 export interface Drop extends Grip, Period {
   readonly column: GridColumn;
+  /** The visit on which it would be dropped, and with which it would swap. */
+  readonly partner?: Visit | undefined;
 }
-
-export const canMove = ({ state, held_until }: Visit): boolean =>
-  held_until === null && upcomingAppointmentStates.includes(state);
 
 export const canResize = (visit: Visit): boolean =>
   visit.held_until === null && slotOccupyingStates.includes(visit.state) && !isLocked(visit);
 
 export const dropAtOrigin = (grip: Grip): Drop => ({
   ...grip,
+  partner: undefined,
   column: grip.origin,
   starts_at: grip.visit.starts_at,
   ends_at: grip.visit.ends_at,
@@ -104,6 +105,16 @@ export const obstacleOf = (drop: Drop): Visit | undefined =>
   });
 
 export const isTaken = (drop: Drop): boolean => obstacleOf(drop) !== undefined;
+
+/** The visit under the pointer, which is at this minute of the axis, if the dragged one can swap with it. */
+export function partnerAt(drop: Drop, minute: number): Visit | undefined {
+  const { kind, visit, column } = drop;
+  if (kind !== 'move' || !isTaken(drop)) return undefined;
+
+  const isUnderPointer = (other: Visit): boolean =>
+    column.minuteOf(other.starts_at) <= minute && minute < column.minuteOf(other.ends_at);
+  return column.visits.find((other) => other.id !== visit.id && canMove(other) && isUnderPointer(other));
+}
 
 export function isOutsideHours(drop: Drop): boolean {
   const { open, blocks, busy } = drop.column;

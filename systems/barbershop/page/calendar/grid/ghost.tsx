@@ -35,7 +35,8 @@ export function DragGhost({
     left: `${(100 * columns.findIndex(({ key }) => key === column.key)) / columns.length}%`,
     width: `${100 / columns.length}%`,
   });
-  const isRefused = isTaken(drop);
+  const { partner } = drop;
+  const isRefused = partner === undefined && isTaken(drop);
 
   return (
     <>
@@ -49,7 +50,7 @@ export function DragGhost({
         style={placeIn(drop.column, drop)}
       >
         <small>
-          {spanText(drop)}
+          {partner ? t('Swap with {name}', { name: nameText(partner.customer) }) : spanText(drop)}
           {isRefused && ` · ${t('Taken')}`}
         </small>
         <b>{nameText(drop.visit.customer)}</b>

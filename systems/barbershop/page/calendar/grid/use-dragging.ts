@@ -14,6 +14,7 @@ import {
   isAtOrigin,
   isTaken,
   obstacleOf,
+  partnerAt,
   withLength,
 } from './drops.ts';
 import { followGesture, type Point } from './gesture.ts';
@@ -61,7 +62,7 @@ export function useDragging(view: RefObject<HTMLElement | null>, layout: GridLay
     const fits = !isTaken(drop) || (otherMinutes !== undefined && !isTaken(withLength(drop, otherMinutes)));
 
     if (isAtOrigin(drop)) finish();
-    else if (fits) setPending(drop);
+    else if (fits || drop.partner !== undefined) setPending(drop);
     else springBack(obstacleText(drop));
   }
 
@@ -77,7 +78,8 @@ export function useDragging(view: RefObject<HTMLElement | null>, layout: GridLay
       move(point) {
         const { current } = latestLayout;
         const { index, minute } = positionOf(point, element, current);
-        const drop = dropOf(grip, current.columns[index] ?? grip.origin, minute - heldMinute, current);
+        const placed = dropOf(grip, current.columns[index] ?? grip.origin, minute - heldMinute, current);
+        const drop = { ...placed, partner: partnerAt(placed, minute) };
         if (!isSameDrop(drop, ghost.value)) ghost.set(drop);
       },
       end(isReleased) {
@@ -101,7 +103,10 @@ function obstacleText(drop: Drop): string {
 }
 
 const isSameDrop = (one: Drop, other: Drop | undefined): boolean =>
-  one.column === other?.column && one.starts_at === other.starts_at && one.ends_at === other.ends_at;
+  one.column === other?.column &&
+  one.starts_at === other.starts_at &&
+  one.ends_at === other.ends_at &&
+  one.partner === other.partner;
 
 /** The column and the minute under a point. All tracks have the size of the first. */
 function positionOf(
