@@ -47,7 +47,7 @@ function swaps(shop): void {
     expect(shop.mail.unreadBy('waits@example.com')).toEqual([]);
   });
 
-  it('exchanges the starts and barbers of other visits, and tells only those who are to be told', async () => {
+  it('exchanges the starts and barbers of other visits, and can hold back one mail', async () => {
     const [jun, max] = [await shop.newBarber(), await shop.newBarber()];
     const cy = await enter(shop, jun, '10:00', { customer: { name: 'Cy', email: 'cy@example.com' } });
     const di = await shop.owner.enter(
