@@ -58,3 +58,45 @@ it('pages through traces of the same millisecond across slices', () => {
   const ids = [first, second, third].flatMap((page) => page.traces.map(({ traceId }) => traceId[1]));
   expect([ids.join(''), third.next]).toEqual(['654321', undefined]);
 });
+
+const [server, client] = [2, 3];
+const spanOf = (id, parent, kind, code, name = 'GET /talks') => ({
+  traceId: Buffer.alloc(16, 1),
+  spanId: Buffer.alloc(8, id),
+  parentSpanId: parent ? Buffer.alloc(8, parent) : Buffer.alloc(0),
+  startTimeUnixNano: msToNanoseconds(nowMs + id),
+  endTimeUnixNano: msToNanoseconds(nowMs + id),
+  ...{ name, kind, status: { code } },
+});
+const [ok, failed] = [0, 2];
+
+it.each([
+  ['a request without a parent', [spanOf(1, 0, server, failed)], true],
+  ['a request whose client exports no spans', [spanOf(1, 9, server, failed)], true],
+  ['one of two requests', [spanOf(1, 9, server, failed), spanOf(2, 9, server, ok, 'GET /rooms')], true],
+  ['a request that was repeated', [spanOf(1, 8, server, failed), spanOf(2, 9, server, ok)], false],
+  ['a step of a request in flight', [spanOf(1, 9, client, failed), spanOf(2, 1, server, failed)], false],
+  ['a step whose caller is missing', [spanOf(1, 0, server, ok), spanOf(2, 9, server, failed, 'a')], false],
+])('the failure of %s decides whether its trace is listed as failed', (_what, spans, isListed) => {
+  store.take('traces', encodeOtlpTracesRequest(spans), nowMs);
+  expect(findTraces(store.archive, { ...all, onlyFailed: true }).traces).toHaveLength(Number(isListed));
+});
+
+it('does not list a failed step whose successful request is in a later file', () => {
+  store.take('traces', encodeOtlpTracesRequest([spanOf(2, 1, server, failed)]), nowMs);
+  store.take('traces', encodeOtlpTracesRequest([spanOf(1, 9, server, ok)]), nowMs + 2 * 3_600_000);
+  expect(findTraces(store.archive, { ...all, onlyFailed: true }).traces).toEqual([]);
+});
+
+it.each([
+  ['stringValue', 'say "größe"\n\\', 'say "größe"\n\\'],
+  ['stringValue', '', ''],
+  ['intValue', 42n, '42'],
+  ['arrayValue', { values: [{ value: { case: 'stringValue', value: 'a' } }] }, '["a"]'],
+])('finds a span by a field that is a %s', (kind, value, text) => {
+  const attributes = [{ key: 'note', value: { value: { case: kind, value } } }];
+  store.take('traces', encodeOtlpTracesRequest([{ ...spanOf(1, 0, server, ok), attributes }]), nowMs);
+
+  const count = (wanted) => findTraces(store.archive, { ...all, fields: [['note', wanted]] }).traces.length;
+  expect([count(text), count(`${text}x`)]).toEqual([1, 0]);
+});

@@ -5,6 +5,7 @@ import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
 import { spanKinds } from '../records.ts';
 import { lowestRecordIdAtTime, telemetryRecordIdLayout } from '../store/record-id.ts';
 import type { SqliteRow, TelemetryFileReader, TelemetryFileSetReader } from './archive.ts';
+import { failedRequestOf } from './failed-request.ts';
 import type { PageCursor, PaginatedTimeRangeQuery } from './logs.ts';
 import { sourceAndLevelSqlFilter } from './origins.ts';
 
@@ -34,12 +35,12 @@ export interface TraceSummary {
   readonly traceId: string;
   readonly startMs: number;
   readonly durationMs: number;
-  /** The service of the root span, or of the earliest span if the root is missing. */
+  /** The service of the root span. Without one, that of the failed request, or of the earliest span. */
   readonly service: string;
   readonly name: string;
   readonly spans: number;
   readonly errors: number;
-  /** The root span failed. Another failed span may have been retried successfully. */
+  /** The client's request failed. Another failed span may have been retried successfully. */
   readonly isFailed: boolean;
   readonly services: readonly string[];
 }
@@ -62,13 +63,9 @@ export interface SpanSearchHit {
 }
 
 const servedKinds = [spanKinds.indexOf('server'), spanKinds.indexOf('consumer')];
-/** Builds an SQL condition that a trace has a span matching `condition`. */
-const having = (condition: string): string =>
-  `SELECT 1 FROM (SELECT id, parent, kind FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax})
-    WHERE ${condition} LIMIT 1`;
-const served = having(`kind IN (${servedKinds.join()})`);
+const servedSql = `SELECT 1 FROM (SELECT kind FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax})
+  WHERE kind IN (${servedKinds.join()}) LIMIT 1`;
 const isError = `id % ${telemetryRecordIdLayout.marks} = 1`;
-const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 
 /**
  * Returns the latest traces with a span that matches every filter. A trace with several matching spans may
@@ -87,6 +84,8 @@ export function findTraces(archive: TelemetryFileSetReader, query: TraceQuery): 
   // The order of the matching spans may differ from the order in which their traces began.
   const traces = [...found]
     .map((traceId) => summaryOf(traceId, spansOf(archive, Buffer.from(traceId, 'hex'), outline)))
+    // A request's parent may be in another file.
+    .filter(({ isFailed }) => isFailed || !query.onlyFailed)
     .toSorted((a, b) => b.startMs - a.startMs);
   return { traces, next };
 }
@@ -106,17 +105,18 @@ function tracesIn(
   const condition = sourceAndLevelSqlFilter(slice, query);
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
-  const conditions = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
   // Attributes may be large, so they are read only if the query filters on them.
   const fields = query.fields.length === 0 ? `'{}' AS fields` : 'fields';
+  const hints = query.fields.map(([, value]) => unescapedStartOf(value));
   const rows = slice.each(
     `SELECT id, trace, ${fields} FROM spans WHERE id >= ? AND id < ? ${condition('id')} ${failed}
-       AND duration_us BETWEEN ? AND ? AND instr(lower(name), lower(?)) > 0 ORDER BY id DESC`,
+       AND duration_us BETWEEN ? AND ? ${'AND instr(fields, ?) > 0 '.repeat(hints.length)}
+       AND instr(lower(name), lower(?)) > 0 ORDER BY id DESC`,
     ...[
       lowestRecordIdAtTime(query.fromMs, slice.epochMs),
       Math.min(lowestRecordIdAtTime(query.toMs, slice.epochMs), end),
     ],
-    ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
+    ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, ...hints, query.name],
   );
   const found = new Map<string, PageCursor>();
   // Each trace is checked once, however many spans it has.
@@ -126,7 +126,7 @@ function tracesIn(
     const id = trace as Uint8Array;
     const name = Buffer.from(id).toString('hex');
     if (found.has(name) || excluded.has(name)) continue;
-    if (conditions.some((condition) => slice.all(condition, id).length === 0)) {
+    if (!isWantedTrace(slice, id, query)) {
       excluded.add(name);
       continue;
     }
@@ -135,6 +135,19 @@ function tracesIn(
     if (found.size >= query.limit + 1) break;
   }
   return [...found];
+}
+
+function isWantedTrace(slice: TelemetryFileReader, traceId: Uint8Array, query: TraceQuery): boolean {
+  if (query.onlyServed && slice.all(servedSql, traceId).length === 0) return false;
+  if (!query.onlyFailed) return true;
+
+  const spans = slice.all(spansSql(outline), traceId).map((row) => spanOf(row, slice));
+  return failedRequestOf(spans.toSorted((a, b) => a.startMs - b.startMs)) !== undefined;
+}
+
+/** This part of a value occurs in the stored JSON as it is, so SQLite can skip the spans that lack it. */
+function unescapedStartOf(value: string): string {
+  return value.split(/["\\\p{Cc}]/u, 1).join('');
 }
 
 function hasFields(json: string, wanted: TraceQuery['fields']): boolean {
@@ -149,13 +162,16 @@ function hasFields(json: string, wanted: TraceQuery['fields']): boolean {
 const outline = `id, span, parent, name, kind, start_us, duration_us,
   '' AS status, '{}' AS fields, '{}' AS events`;
 
+const spansSql = (columns: string): string =>
+  `SELECT ${columns} FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax}`;
+
 function spansOf(
   archive: TelemetryFileSetReader,
   traceId: Uint8Array,
   columns: '*' | typeof outline,
 ): SpanSearchHit[] {
   const spans = new Map<string, SpanSearchHit>();
-  const sql = `SELECT ${columns} FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax}`;
+  const sql = spansSql(columns);
   let chars = 0;
   const spansIn = (slice: TelemetryFileReader): SpanSearchHit[] => {
     const found: SpanSearchHit[] = [];
@@ -191,7 +207,8 @@ function spanOf(row: SqliteRow, slice: TelemetryFileReader): SpanSearchHit {
 }
 
 function summaryOf(traceId: string, spans: readonly SpanSearchHit[]): TraceSummary {
-  const root = spans.find(({ parentId }) => parentId === undefined) ?? spans[0];
+  const failed = failedRequestOf(spans);
+  const root = failed ?? spans.find(({ parentId }) => parentId === undefined) ?? spans[0];
   const startMs = Math.min(...spans.map((span) => span.startMs));
   const endMs = Math.max(...spans.map((span) => span.startMs + span.durationMs));
   return {
@@ -202,7 +219,7 @@ function summaryOf(traceId: string, spans: readonly SpanSearchHit[]): TraceSumma
     name: root?.name ?? '',
     spans: spans.length,
     errors: spans.filter((span) => span.isError).length,
-    isFailed: root?.isError ?? false,
+    isFailed: failed !== undefined,
     services: [...new Set(spans.map(({ service }) => service))],
   };
 }
