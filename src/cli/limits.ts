@@ -77,7 +77,7 @@ export const limits = {
   /** Output buffered for a slow terminal. Any excess goes only to the log files. */
   outputQueueBytesMax: 1024 * 1024,
   logLinesDefault: 100,
-  /** Bytes read from the end of each log file to find the last lines. */
+  /** Bytes at the end of a log file that are searched first for its last lines. */
   logTailBytesMax: 1024 * 1024,
   logPollMs: 150,
 

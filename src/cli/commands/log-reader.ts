@@ -27,10 +27,10 @@ export class LogReader {
 
   /** Returns the last lines, including those of the rotated file if needed. `next` continues after them. */
   tail(count: number): LogLine[] {
-    const recent = this.#lastLines();
+    const recent = this.#atLeast(count);
     if (recent.length >= count) return recent.slice(recent.length - count);
     const rotated = new LogReader(this.#name, `${this.#file}.1`);
-    const older = rotated.#lastLines();
+    const older = rotated.#atLeast(count - recent.length);
     rotated.#close();
     return [...older, ...recent].slice(-count);
   }
@@ -42,9 +42,15 @@ export class LogReader {
     return [...lines, ...this.#read()];
   }
 
-  #lastLines(): LogLine[] {
+  /** Reads the whole file, which rotation keeps small, only if its end has fewer lines than `count`. */
+  #atLeast(count: number): LogLine[] {
+    const lines = this.#lastLines(limits.logTailBytesMax);
+    return lines.length >= count ? lines : this.#lastLines(Number.POSITIVE_INFINITY);
+  }
+
+  #lastLines(bytesMax: number): LogLine[] {
     const fd = this.#open();
-    const start = fd === undefined ? 0 : Math.max(0, fstatSync(fd).size - limits.logTailBytesMax);
+    const start = fd === undefined ? 0 : Math.max(0, fstatSync(fd).size - bytesMax);
     this.#position = start;
     const lines = this.#read();
     this.#lines.end();
