@@ -1,16 +1,29 @@
 import { isIP } from 'node:net';
-import { createClient, type RedisClientOptions, type RedisClientType } from 'redis';
+import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
+import { createClient, type RedisClientType } from 'redis';
 
-interface RedisClientSettings
-  extends Pick<RedisClientOptions, 'commandsQueueMaxLength' | 'commandOptions'> {
-  readonly RESP?: 2;
-  readonly socket: { readonly reconnectStrategy: number | false; readonly connectTimeout?: number };
+export interface RedisClientSettings {
+  /** A `redis://` or `rediss://` URL. */
+  readonly url: URL;
+  /** The host through which this node of a cluster was discovered. A certificate for it is valid too. */
+  readonly clusterHost?: string | undefined;
+  readonly connectMs: number;
+  readonly commandsMax: number;
 }
 
-/** Creates a client for a `redis://` or `rediss://` URL. Its commands fail while it is not connected. */
-export function createRedisClient(url: URL, settings: RedisClientSettings): RedisClientType {
-  const socket = { ...settings.socket, ...tlsOptionsOf(url) };
-  const client = createClient({ ...settings, url: url.href, disableOfflineQueue: true, socket });
+/** Creates a client that never reconnects. It speaks RESP2, because proxies and old servers lack HELLO. */
+export function createRedisClient(settings: RedisClientSettings): RedisClientType {
+  const { url, connectMs, commandsMax } = settings;
+  const tls = url.protocol === 'rediss:' ? { tls: true as const, ...tlsOptionsOf(settings) } : {};
+  const client = createClient({
+    url: url.href,
+    RESP: 2,
+    disableOfflineQueue: true,
+    commandsQueueMaxLength: commandsMax,
+    // The connection enforces deadlines: the library's timeout covers only sending a command, not its reply.
+    commandOptions: { timeout: 0 },
+    socket: { reconnectStrategy: false, connectTimeout: connectMs, ...tls },
+  });
   // The protocol version changes only the types of replies, and callers send raw commands.
   return client as unknown as RedisClientType;
 }
@@ -19,7 +32,18 @@ export function createRedisClient(url: URL, settings: RedisClientSettings): Redi
  * A hosted Redis or a proxy picks its certificate and its backend by the TLS server name, which Node does not
  * send by itself. An IP address is not a valid server name (RFC 6066, section 3).
  */
-function tlsOptionsOf({ protocol, hostname }: URL): { tls: true; servername: string } | undefined {
-  const isAddress = hostname.startsWith('[') || isIP(hostname) !== 0;
-  return protocol === 'rediss:' && !isAddress ? { tls: true, servername: hostname } : undefined;
+function tlsOptionsOf({
+  url,
+  clusterHost = url.hostname,
+}: RedisClientSettings): Pick<ConnectionOptions, 'servername' | 'checkServerIdentity'> {
+  const node = withoutBrackets(url.hostname);
+  const cluster = withoutBrackets(clusterHost);
+  const servername = [node, cluster].find((host) => isIP(host) === 0);
+  return {
+    ...(servername !== undefined && { servername }),
+    checkServerIdentity: (_host, certificate) =>
+      checkServerIdentity(cluster, certificate) && checkServerIdentity(node, certificate),
+  };
 }
+
+const withoutBrackets = (hostname: string): string => hostname.replace(/^\[|\]$/g, '');

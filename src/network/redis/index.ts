@@ -1,2 +1,3 @@
-/** The one way to connect to Redis. It loads the client library, so import it only where Redis is used. */
-export { createRedisClient } from './client.ts';
+/** The one way to connect to Redis. The client library is loaded by the first connection. */
+export { RedisConnection } from './connection.ts';
+export { RedisFailure } from './failure.ts';

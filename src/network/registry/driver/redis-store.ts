@@ -1,5 +1,6 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
 import { drive, ignore, type Observe, unreachable } from '../../../foundation/std/index.ts';
+import { type RedisConnection, RedisFailure } from '../../redis/index.ts';
 import { RegistryMirrorCore } from '../core/mirror.ts';
 import type {
   RegistryMirrorEffect,
@@ -21,8 +22,7 @@ import type {
 } from '../store.ts';
 import type { WatchFrame } from '../watch-frame.ts';
 import type { RedisAddress } from './redis/address.ts';
-import type { RedisConnection } from './redis/connection.ts';
-import { RedisFailure, redisFailure } from './redis/failures.ts';
+import { redisFailure } from './redis/failures.ts';
 import { RedisChangeFeed } from './redis/feed.ts';
 import { type LeaseScriptReply, RedisLeaseScriptRunner } from './redis/leases.ts';
 import { ReconnectingRedisClient } from './redis/link.ts';

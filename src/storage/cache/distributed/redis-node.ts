@@ -1,7 +1,6 @@
-import type { RedisClientType } from 'redis';
-import type { Clock } from '../../../foundation/host/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
-import { createRedisClient } from '../../../network/redis/index.ts';
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { describeError, HoldfastError, ignore } from '../../../foundation/std/index.ts';
+import { RedisConnection, RedisFailure } from '../../../network/redis/index.ts';
 import { limits } from '../limits.ts';
 import { UnresponsiveNodeGuard } from './stall-guard.ts';
 
@@ -9,39 +8,25 @@ import { UnresponsiveNodeGuard } from './stall-guard.ts';
 export class RedisNode {
   /** The address, without credentials. */
   readonly name: string;
-  readonly #connect: () => RedisClientType;
+  /** Resolves when the first connection attempt has succeeded or failed. */
+  readonly attempted: Promise<void>;
+  readonly #url: URL;
+  readonly #clusterHost: string | undefined;
   readonly #clock: Clock;
   readonly #guard: UnresponsiveNodeGuard;
-  readonly #attempted = Promise.withResolvers<void>();
-  #client: RedisClientType;
-  #lastError: Error | undefined;
-  #isClosed = false;
+  #connection: RedisConnection | undefined;
+  /** Why commands fail, until the connection is ready. */
+  #problem: string | undefined = 'not connected';
+  #reconnect: Timer | undefined;
 
-  constructor(url: URL, clock: Clock) {
+  /** `clusterHost` is the host through which the node was discovered. */
+  constructor(url: URL, clock: Clock, clusterHost?: string) {
     this.name = url.host + url.pathname;
+    this.#url = url;
+    this.#clusterHost = clusterHost;
     this.#clock = clock;
     this.#guard = new UnresponsiveNodeGuard(this.name, clock, limits.redisTimeoutMs);
-    this.#connect = () => {
-      const client = createRedisClient(url, {
-        commandsQueueMaxLength: limits.redisCommandsMax,
-        socket: { reconnectStrategy: limits.redisReconnectMs },
-      });
-      client.on('error', (error: Error) => {
-        this.#lastError = error;
-        this.#attempted.resolve();
-      });
-      client.on('ready', () => this.#attempted.resolve());
-      // A socket that was still connecting survives `destroy`, so it is destroyed again once it connects.
-      client.on('connect', () => this.#isClosed && client.destroy());
-      client.connect().catch(() => {});
-      return client;
-    };
-    this.#client = this.#connect();
-  }
-
-  /** Resolves when the first connection attempt has succeeded or failed. */
-  get attempted(): Promise<void> {
-    return this.#attempted.promise;
+    this.attempted = this.#connect();
   }
 
   /** Sends commands back to back, and resolves to the reply to the last one. */
@@ -49,32 +34,41 @@ export class RedisNode {
     return this.#guard.run(() => this.sendPatiently(...commands));
   }
 
-  /**
-   * Like `send`, for background work. It has no timeout of its own, and fails only when the connection is
-   * dropped.
-   */
+  /** Like `send`, for background work. It waits until the connection is given up. */
   async sendPatiently(...commands: readonly string[][]): Promise<unknown> {
-    const client = this.#client;
-    if (!client.isReady) {
-      const why = this.#lastError?.message || 'not connected';
-      throw new HoldfastError('unavailable', `Redis at ${this.name} is unavailable: ${why}`);
-    }
-    // Reconnects after a long silence, because TCP takes minutes to notice a peer that has vanished.
-    const timer = this.#clock.setTimer(limits.stallMsMax, () => {
-      if (this.#client !== client || this.#isClosed) return;
-      this.#lastError = new Error('it stopped responding');
-      client.destroy();
-      this.#client = this.#connect();
-    });
-    try {
-      return (await Promise.all(commands.map((command) => client.sendCommand(command)))).at(-1);
-    } finally {
-      timer.cancel();
-    }
+    const connection = this.#connection;
+    if (connection === undefined || this.#problem !== undefined)
+      throw new HoldfastError('unavailable', `Redis at ${this.name} is unavailable: ${this.#problem}`);
+
+    return (await Promise.all(commands.map((command) => connection.call(command)))).at(-1);
   }
 
   close(): void {
-    this.#isClosed = true;
-    if (this.#client.isOpen) this.#client.destroy();
+    this.#reconnect?.cancel();
+    this.#connection?.close();
+  }
+
+  #connect(): Promise<void> {
+    const nextAttemptMs = this.#clock.nowMs() + limits.redisReconnectMs;
+    const connection = new RedisConnection({
+      url: this.#url,
+      clusterHost: this.#clusterHost,
+      shown: this.name,
+      clock: this.#clock,
+      connectMs: limits.stallMsMax,
+      commandMs: limits.stallMsMax,
+      commandsMax: limits.redisCommandsMax,
+      failureOf: (cause) => new RedisFailure(describeError(cause), { cause }),
+    });
+    this.#connection = connection;
+
+    connection.onLost(({ message }) => {
+      this.#problem = message;
+      const delayMs = Math.max(0, nextAttemptMs - this.#clock.nowMs());
+      this.#reconnect = this.#clock.setTimer(delayMs, () => void this.#connect());
+    });
+    return connection.ready.then(() => {
+      this.#problem = undefined;
+    }, ignore);
   }
 }

@@ -137,11 +137,11 @@ export class RedisShard implements Shard {
     if (host) url.hostname = host.includes(':') ? `[${host}]` : host;
     else url.hostname = new URL(`redis://${from.name}`).hostname;
     url.port = String(port);
-    return this.#node(url);
+    return this.#node(url, this.#template.hostname);
   }
 
-  #node(url: URL): RedisNode {
-    const node = this.#nodes.get(url.host + url.pathname) ?? new RedisNode(url, this.#clock);
+  #node(url: URL, clusterHost?: string): RedisNode {
+    const node = this.#nodes.get(url.host + url.pathname) ?? new RedisNode(url, this.#clock, clusterHost);
     this.#nodes.set(node.name, node);
     return node;
   }

@@ -1,28 +1,12 @@
 import { describeError } from '../../../../foundation/std/index.ts';
+import { RedisFailure } from '../../../redis/index.ts';
 import { limits } from '../../limits.ts';
-
-/** An error whose message explains to an operator why Redis cannot be used. */
-export class RedisFailure extends Error {
-  override readonly name = 'RedisFailure';
-
-  /** Whether Redis rejected a write because it is out of memory. */
-  get isFull(): boolean {
-    return outOfMemory.test(String(this.cause));
-  }
-
-  /** Redis rejected the command because it is not, or no longer, a working primary. */
-  get isNotPrimary(): boolean {
-    return /\b(READONLY|MASTERDOWN|NOREPLICAS|LOADING|UNBLOCKED)\b/.test(String(this.cause));
-  }
-}
-
-const outOfMemory = /\bOOM\b/;
 
 type Explain = (where: string) => string;
 
 /** Patterns match anywhere in Redis' reply, because scripts wrap the errors of the commands they call. */
 const explanations: readonly (readonly [RegExp, Explain])[] = [
-  [outOfMemory, (where) => `${where} is full: give it more maxmemory, or remove other data.`],
+  [/\bOOM\b/, (where) => `${where} is full: give it more maxmemory, or remove other data.`],
   [/\b(READONLY|MASTERDOWN)\b/, (where) => `${where} is a read-only replica: name the primary in the URL.`],
   [/\bMISCONF\b/, (where) => `${where} takes no writes because it cannot save to its disk: see its log.`],
   [/\bNOREPLICAS\b/, (where) => `${where} takes no writes because it lacks replicas: see its log.`],

@@ -1,8 +1,8 @@
 import { after, type Host } from '../../../../foundation/host/index.ts';
+import { RedisConnection } from '../../../redis/index.ts';
 import type { StoredRegistryChange } from '../../core/mirror-events.ts';
 import { limits } from '../../limits.ts';
 import type { RedisAddress } from './address.ts';
-import { RedisConnection } from './connection.ts';
 import type { RedisLeaseScriptRunner } from './leases.ts';
 import { ReconnectingRedisClient } from './link.ts';
 

@@ -13,18 +13,18 @@ import {
   testHost,
 } from '../../testing/redis.ts';
 import type { Change } from '../../watch-frame.ts';
-import { RedisConnection } from './connection.ts';
+import { openRedisConnection } from './connection.ts';
 import { RedisLeaseScriptRunner } from './leases.ts';
 
 // Uses the Redis at 127.0.0.1:6379, with a unique key prefix.
 const address = isolatedRedisAddress();
 const clockKey = `${address.prefix}state:now`;
 let tests: Awaited<ReturnType<typeof connectToRedis>>;
-let connection: RedisConnection;
+let connection: Awaited<ReturnType<typeof openRedisConnection>>;
 
 beforeAll(async () => {
   tests = await connectToRedis();
-  connection = await RedisConnection.open({ address, clock: testHost.clock });
+  connection = await openRedisConnection(address, testHost.clock);
 });
 
 afterAll(async () => {

@@ -1,12 +1,12 @@
 import { z } from 'zod';
 import type { Instance } from '../../../calls/index.ts';
+import type { RedisConnection } from '../../../redis/index.ts';
 import type { Held, LeasesReport, PutDecision } from '../../core/leases-events.ts';
 import type { RegistryStoreStatus, StoredRegistryChange } from '../../core/mirror-events.ts';
 import { instanceSnapshotSizeBytes, type Registered } from '../../instance.ts';
 import { limits } from '../../limits.ts';
 import type { PutRequest, RemoveRequest, StoreEvent } from '../../store.ts';
 import type { Change } from '../../watch-frame.ts';
-import type { RedisConnection } from './connection.ts';
 import { type LeaseScriptSettings, redisKeyNames } from './prologue.lua.ts';
 import { type RedisScript, redisScript, runRedisScript } from './script.ts';
 import { type LeaseScriptName, leaseScriptsFor } from './scripts.lua.ts';

@@ -1,8 +1,9 @@
 import type { Host, Timer } from '../../../../foundation/host/index.ts';
+import { type RedisConnection, RedisFailure } from '../../../redis/index.ts';
 import { backoffMs } from '../../core/backoff.ts';
 import type { RedisAddress } from './address.ts';
-import { RedisConnection } from './connection.ts';
-import { RedisFailure, redisFailure } from './failures.ts';
+import { openRedisConnection } from './connection.ts';
+import { redisFailure } from './failures.ts';
 
 export interface ReconnectingRedisOptions {
   readonly host: Host;
@@ -44,7 +45,7 @@ export class ReconnectingRedisClient {
     const { host, address, prepare } = this.#options;
     let opened: RedisConnection | undefined;
     try {
-      opened = await RedisConnection.open({ address, clock: host.clock });
+      opened = await openRedisConnection(address, host.clock);
       await prepare?.(opened);
     } catch (error) {
       opened?.close();

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { RedisConnection } from './connection.ts';
+import type { RedisConnection } from '../../../redis/index.ts';
 
 /** @internal A Redis script: its source, and the digest under which Redis caches it. */
 export interface RedisScript {
