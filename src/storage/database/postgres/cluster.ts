@@ -31,9 +31,9 @@ export class PostgresHostGroup {
   #isClosed = false;
 
   constructor(url: string, options: PostgresHostGroupOptions) {
-    this.servers = splitMultiHostPostgresUrl(url).map(
-      (address) => new PostgresServerHandle(address, options),
-    );
+    const addresses = splitMultiHostPostgresUrl(url);
+    const isOnlyHost = addresses.length === 1;
+    this.servers = addresses.map((address) => new PostgresServerHandle(address, options, isOnlyHost));
     this.#clock = options.clock;
     this.#log = options.log;
   }

@@ -16,7 +16,7 @@ import type { SemaphorePermitHolder } from '../semaphore.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
-import { classifyPostgresError, isFatalSessionError } from './errors.ts';
+import { classifyPostgresError, isFatalSessionError, isUnsupportedError } from './errors.ts';
 import type { ReadReplicaSelector } from './replicas.ts';
 import { ReservedConnection } from './reservation.ts';
 import {
@@ -96,6 +96,8 @@ export class PostgresEngine implements DatabaseEngine {
       const failure = classifyPostgresError(error);
       const isLost = failure === 'connection';
       connection.release(isLost || isFatalSessionError(error));
+
+      if (replica !== undefined && isUnsupportedError(error)) return this.read(statement);
 
       // On a replica, a conflict comes from WAL replay and would cancel a retry too, so the replica is
       // skipped.

@@ -24,6 +24,21 @@ export function classifyPostgresError(error: unknown): PostgresFailureKind {
 /** Whether the server closes the connection after this error, as it does at `transaction_timeout`. */
 export const isFatalSessionError = (error: unknown): boolean => Object(error).severity === 'FATAL';
 
+const sqlStateOf = (error: unknown): unknown => (error as { code?: unknown } | undefined)?.code;
+
+/** Whether the server does not support the statement. A standby says so of an unlogged table. */
+export const isUnsupportedError = (error: unknown): boolean => sqlStateOf(error) === '0A000';
+
+const refusedFunctionStates: readonly unknown[] = [
+  '0A000', // feature_not_supported
+  '42501', // insufficient_privilege
+  '42883', // undefined_function
+  '55000', // object_not_in_prerequisite_state
+];
+
+export const isRefusedFunctionError = (error: unknown): boolean =>
+  refusedFunctionStates.includes(sqlStateOf(error));
+
 const outdated = new WeakSet<Error>();
 
 /**

@@ -2,7 +2,7 @@ import { after, type Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import type { PostgresHostGroup } from './cluster.ts';
-import { transactionEpochSql } from './server.ts';
+import { type WalQueries, walQueries } from './wal-queries.ts';
 
 type CommitOutcome = 'committed' | 'aborted' | 'unknown';
 type TransactionStatus = CommitOutcome | 'in progress';
@@ -12,7 +12,7 @@ interface LostCommit {
   readonly clock: Clock;
   readonly id: string;
   /**
-   * The value of `transactionEpochSql` from before the transaction began. It changes at a failover or a crash
+   * The server's epoch from before the transaction began. It changes at a failover or a crash
    * recovery.
    */
   readonly epoch: string | undefined;
@@ -20,7 +20,8 @@ interface LostCommit {
 
 // After a failover or a crash recovery, the id may belong to another transaction. The WAL message makes this
 // statement wait for synchronous replicas, as the interrupted COMMIT would have.
-const statusSql = `SELECT CASE WHEN ${transactionEpochSql} = $1 THEN pg_xact_status($2) END AS status,
+const statusSql = ({ epoch }: WalQueries): string => `SELECT
+  CASE WHEN ${epoch} = $1 THEN pg_xact_status($2) END AS status,
   pg_logical_emit_message(true, 'holdfast', '')`;
 
 /** Queries a transaction's outcome after the response to its COMMIT was lost. */
@@ -37,9 +38,10 @@ export async function resolveUnknownCommitOutcome(commit: LostCommit): Promise<C
 }
 
 async function queryStatus({ cluster, epoch, id }: LostCommit): Promise<TransactionStatus> {
-  const connection = await cluster.primary('write').acquire({ isUrgent: true });
+  const server = cluster.primary('write');
+  const connection = await server.acquire({ isUrgent: true });
   try {
-    const statement = { sql: statusSql, parameters: [epoch, id] };
+    const statement = { sql: statusSql(server.queries ?? walQueries), parameters: [epoch, id] };
     const { received } = await connection.query(statement, { timeoutMs: limits.connectTimeoutMs });
     connection.release();
     return (received[0] as { status: TransactionStatus | null }).status ?? 'unknown';

@@ -105,6 +105,47 @@ it('waiting reads share one request to the primary, and reads that may be stale 
   expect(requests).toHaveBeenCalledTimes(1);
 });
 
+it('a replica serves a read that follows an asynchronous commit, and has its row', async () => {
+  const db = await openNotesTestDatabase(cluster.place);
+  await insertTestNote(db, 'quick');
+
+  const ports = new Set();
+  for (let round = 0; round < 20; round++) {
+    const written = await db.transaction().execute(async (tx) => {
+      await sql`SET LOCAL synchronous_commit = off`.execute(tx);
+      return increment(tx, 'quick');
+    });
+    const { count, port } = await read(db, 'quick');
+    expect(count).toBe(written);
+    ports.add(port);
+  }
+  expect([...ports]).toEqual(expect.arrayContaining([one.port, two.port]));
+});
+
+it('the primary serves a read of an unlogged table, and the replicas go on serving others', async () => {
+  const db = await openNotesTestDatabase(cluster.place);
+  await insertTestNote(db, 'logged');
+  await cluster.primary.ask("CREATE UNLOGGED TABLE sessions AS SELECT 'ada' AS name");
+  await expect.poll(async () => (await read(db, 'logged')).port).not.toBe(cluster.primary.port);
+
+  expect(await db.replica().selectFrom('sessions').selectAll().execute()).toEqual([{ name: 'ada' }]);
+  expect((await read(db, 'logged')).port).not.toBe(cluster.primary.port);
+});
+
+it('only a single host may refuse the WAL functions', async () => {
+  await cluster.primary.ask('CREATE DATABASE hosted');
+  const url = cluster.primary.url.replace(/[^/]*$/, 'hosted');
+  const admin = await openNotesTestDatabase({ url });
+  await admin.migrate('hide', ['ALTER FUNCTION pg_catalog.pg_walfile_name RENAME TO hidden']);
+
+  const db = await openNotesTestDatabase({ url });
+  await insertTestNote(db, 'hosted');
+  expect(await read(db, 'hosted')).toEqual({ count: 0, port: cluster.primary.port });
+
+  const both = url.replace(cluster.primary.name, `${cluster.primary.name},${one.name}`);
+  await expect(openNotesTestDatabase({ url: both }, { waitMs: 0 })).rejects.toThrow(/pg_walfile_name/);
+});
+
 it('no read fails when a replica hangs or dies', async () => {
   const proxy = await FaultyProxy.start(one.url);
   onTestFinished(() => proxy.close());

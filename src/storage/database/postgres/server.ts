@@ -1,59 +1,31 @@
 import type { Clock } from '../../../foundation/host/index.ts';
+import { ignore } from '../../../foundation/std/index.ts';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { WalPosition } from './core/positions.ts';
-import { classifyPostgresError, isStalePreparedStatementError } from './errors.ts';
+import { classifyPostgresError, isRefusedFunctionError, isStalePreparedStatementError } from './errors.ts';
 import { type AcquireConnectionOptions, ConnectionPool, type PoolOptions } from './pool.ts';
 import type { QueryOptions } from './query.ts';
 import { type PostgresUrlSettings, parsePostgresUrlSettings } from './url.ts';
+import { flushWalSql, positionSql, queriesWithoutWal, type WalQueries, walQueries } from './wal-queries.ts';
 
 /** The result of a health check. */
 export interface PostgresServerHealth {
   readonly mode: 'writable' | 'read-only' | 'standby';
   readonly systemId: string;
   readonly timelineId: number;
-  /** The WAL position that a primary has flushed, or a standby has replayed. */
+  /** The WAL position that a primary has written, or a standby has replayed. */
   readonly position: WalPosition;
-  /** Identifies a period in which no transaction id is reused; see `transactionEpochSql`. */
+  /** Identifies a period in which no transaction id is reused; see `WalQueries`. */
   readonly epoch: string;
 }
 
-/** With asynchronous commit, an acknowledged transaction may not be flushed yet. */
-const primaryLsnSql = `CASE current_setting('synchronous_commit')
-  WHEN 'off' THEN pg_current_wal_insert_lsn() ELSE pg_current_wal_flush_lsn() END - '0/0'`;
-const primaryTimelineSql = `('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int`;
-
-/**
- * Takes the highest of three sources, because the control file records a new timeline late, and the WAL
- * receiver's view needs the role pg_read_all_stats.
- */
-const standbyTimelineSql = `GREATEST((SELECT received_tli FROM pg_stat_wal_receiver),
-  (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline)`;
-
-/**
- * Identifies a period in which no transaction id is reused. A failover ends such a period. So does crash
- * recovery, which keeps the WAL timeline but resets the server's statistics.
- */
-export const transactionEpochSql = `concat_ws(' ',
-  CASE WHEN NOT pg_is_in_recovery() THEN ${primaryTimelineSql} END,
-  extract(epoch FROM pg_postmaster_start_time()),
-  extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()))`;
-
-const healthSql = `SELECT
-  CASE WHEN standby THEN 'standby' WHEN current_setting('transaction_read_only')::bool THEN 'read-only'
-    ELSE 'writable' END AS mode,
-  CASE WHEN standby THEN pg_last_wal_replay_lsn() - '0/0' ELSE ${primaryLsnSql} END AS lsn,
-  CASE WHEN standby THEN ${standbyTimelineSql} ELSE ${primaryTimelineSql} END AS timeline_id,
-  (pg_control_system()).system_identifier::text AS system_id, ${transactionEpochSql} AS epoch
-  FROM pg_is_in_recovery() AS standby`;
-
-const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
-
 interface HealthRow extends Pick<PostgresServerHealth, 'mode' | 'epoch'> {
   readonly lsn: string;
+  readonly is_unflushed?: boolean | null;
   readonly timeline_id: number;
   readonly system_id: string;
 }
@@ -66,6 +38,9 @@ export class PostgresServerHandle {
   health: PostgresServerHealth | undefined;
   /** Why the last health check failed. */
   error: unknown;
+  /** The first health check that succeeds decides them. */
+  queries: WalQueries | undefined;
+  readonly #isOnlyHost: boolean;
   readonly #clock: Clock;
   readonly #options: PoolOptions;
   readonly #pool: ConnectionPool;
@@ -73,8 +48,9 @@ export class PostgresServerHandle {
   readonly #control: ConnectionPool;
   #unpreparedUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ name, url }: ServerAddress, options: PoolOptions) {
+  constructor({ name, url }: ServerAddress, options: PoolOptions, isOnlyHost: boolean) {
     this.name = name;
+    this.#isOnlyHost = isOnlyHost;
     this.#clock = options.clock;
     this.#options = options;
     this.settings = parsePostgresUrlSettings(url, options.ignoresSchema);
@@ -98,7 +74,8 @@ export class PostgresServerHandle {
     const before = this.health?.mode;
     try {
       const requestedAtMs = this.#clock.nowMs();
-      const row = await this.#query<HealthRow>(healthSql);
+      const row = await this.#queryHealth();
+      this.#flushIfNeeded(row);
       const { mode, epoch, system_id: systemId, timeline_id: timelineId } = row;
       const position = { timeline: `${systemId}/${timelineId}`, lsn: BigInt(row.lsn), requestedAtMs };
       this.health = { mode, epoch, systemId, timelineId, position };
@@ -121,6 +98,7 @@ export class PostgresServerHandle {
     const systemId = this.health?.systemId;
     const requestedAtMs = this.#clock.nowMs();
     const row = await this.#query<HealthRow>(positionSql).catch(throwTransient);
+    this.#flushIfNeeded(row);
     return { timeline: `${systemId}/${row.timeline_id}`, lsn: BigInt(row.lsn), requestedAtMs };
   }
 
@@ -191,6 +169,25 @@ export class PostgresServerHandle {
    */
   #pausePreparing(): void {
     this.#unpreparedUntilMs = this.#clock.nowMs() + limits.preparedMs;
+  }
+
+  async #queryHealth(): Promise<HealthRow> {
+    if (this.queries !== undefined) return this.#query(this.queries.health);
+
+    const decide = async (queries: WalQueries): Promise<HealthRow> => {
+      const row = await this.#query<HealthRow>(queries.health);
+      this.queries = queries;
+      return row;
+    };
+    return decide(walQueries).catch((error: unknown) => {
+      if (this.#isOnlyHost && isRefusedFunctionError(error)) return decide(queriesWithoutWal);
+      throw error;
+    });
+  }
+
+  /** Without the flush, reads are still correct: the replicas lag, and the primary serves them. */
+  #flushIfNeeded({ is_unflushed: isUnflushed }: HealthRow): void {
+    if (isUnflushed && !this.#isOnlyHost) this.#query(flushWalSql, true).catch(ignore);
   }
 
   async #query<Row>(sql: string, isRetry = false): Promise<Row> {

@@ -95,7 +95,7 @@ interface Parts {
   readonly server: PostgresServerHandle;
   readonly connection: PostgresConnection;
   /**
-   * The value of `transactionEpochSql` from before the transaction began. It changes at a failover or a crash
+   * The server's epoch from before the transaction began. It changes at a failover or a crash
    * recovery.
    */
   readonly epoch: string | undefined;
