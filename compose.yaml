@@ -842,6 +842,7 @@ services:
     environment:
       LS_JAVA_OPTS: -Xms256m -Xmx256m
       QUEUE_TYPE: persisted
+      DEAD_LETTER_QUEUE_ENABLE: "true"
     volumes:
       - ./deploy/elk/logstash.conf:/usr/share/logstash/pipeline/logstash.conf:ro
       - logstash:/usr/share/logstash/data

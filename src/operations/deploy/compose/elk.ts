@@ -75,7 +75,12 @@ export function elkComposeFragment(): ComposeFragment {
       ...optional(),
       entrypoint: bashCommand(startLogstash),
       // Logstash's queue is kept on disk, because the collector does not resend what Logstash has accepted.
-      environment: { LS_JAVA_OPTS: '-Xms256m -Xmx256m', QUEUE_TYPE: 'persisted' },
+      // What Elasticsearch refuses goes to the dead letter queue, in the same volume.
+      environment: {
+        LS_JAVA_OPTS: '-Xms256m -Xmx256m',
+        QUEUE_TYPE: 'persisted',
+        DEAD_LETTER_QUEUE_ENABLE: 'true',
+      },
       volumes: [
         './deploy/elk/logstash.conf:/usr/share/logstash/pipeline/logstash.conf:ro',
         'logstash:/usr/share/logstash/data',

@@ -1,59 +1,68 @@
 import { readFile } from 'node:fs/promises';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
+import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
-import type { LogDocument } from '../query/document.ts';
+import { type BulkEntry, type BulkResult, bulkOutcomesOf } from './bulk-outcomes.ts';
 import {
   type LogDocumentSender,
   type LogShippingDestination,
-  type LogShippingOutcome,
   requireLogShippingSuccess,
 } from './destination.ts';
 
 const name = 'holdfast-logs';
 
-interface BulkItem {
-  readonly create?: { readonly status: number; readonly error?: { type?: string; reason?: string } };
-}
-
 /**
  * Sends to the bulk API of Elasticsearch or OpenSearch, after installing the index template and the retention
  * policy.
  */
-export function elasticsearchSender(destination: LogShippingDestination, log: Logger): LogDocumentSender {
+export function elasticsearchSender(
+  destination: LogShippingDestination,
+  log: Logger,
+  clock: Clock,
+): LogDocumentSender {
   let isPrepared = false;
-  return async (documents) => {
+
+  const sendBulk = async (entries: readonly BulkEntry[]): Promise<BulkResult[]> => {
     if (!isPrepared) await prepare(destination, log);
     // If the request fails, install the index template and the retention policy again, because the next
     // connection may reach a new cluster.
     isPrepared = false;
-    const body = documents.map(bulkLines).join('');
+    const body = entries.map(bulkLines).join('');
     const path = '/_bulk?filter_path=items.*.status,items.*.error';
     const reply = await destination.request('POST', path, body, 'application/x-ndjson');
     isPrepared = true;
     requireLogShippingSuccess(reply);
-    const { items } = JSON.parse(reply.text) as { readonly items?: readonly BulkItem[] };
-    if (items?.length === documents.length) return items.map(outcomeOf);
+
+    const { items } = JSON.parse(reply.text) as { readonly items?: readonly { create?: BulkResult }[] };
+    if (items?.length === entries.length) return items.map(({ create }) => create ?? { status: 500 });
     throw new HoldfastError('unavailable', 'The response is not that of the bulk API. Check the URL.');
+  };
+
+  return async (documents) => {
+    // A document id is unique only within an index, so the index is chosen by the log record's own
+    // timestamp, which stays the same on a retry.
+    const entries = documents.map((document) => ({ document, index: indexOf(document['@timestamp']) }));
+    const outcomes = bulkOutcomesOf(entries, await sendBulk(entries));
+
+    // An old index may be read-only or closed for good, and its lines would hold up all later ones.
+    const today = indexOf(new Date(clock.wallMs()).toISOString());
+    const moved = entries
+      .map((entry, position) => ({ ...entry, position }))
+      .filter(({ index, position }) => index !== today && outcomes[position]?.isIndexRefusing)
+      .map((entry) => ({ ...entry, index: today }));
+    if (moved.length === 0) return outcomes;
+
+    for (const [at, outcome] of bulkOutcomesOf(moved, await sendBulk(moved)).entries())
+      outcomes[must(moved[at], 'a moved line').position] = outcome;
+    return outcomes;
   };
 }
 
-/**
- * A document id is unique only within an index, so the index is chosen by the log record's own timestamp,
- * which stays the same on a retry.
- */
-function bulkLines(document: LogDocument): string {
-  const day = document['@timestamp'].slice(0, 10).replaceAll('-', '.');
-  const action = { create: { _index: `${name}-${day}`, _id: document.event.id } };
-  return `${JSON.stringify(action)}\n${JSON.stringify(document)}\n`;
-}
+const indexOf = (timestamp: string): string => `${name}-${timestamp.slice(0, 10).replaceAll('-', '.')}`;
 
-function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): LogShippingOutcome {
-  // 409 means that an earlier attempt has stored the document.
-  if (status < 300 || status === 409) return { kind: 'stored' };
-  const why = `${status} ${error?.type}: ${error?.reason?.slice(0, 200)}`;
-  // Other refusals, such as a closed index or a full disk, are not the document's fault.
-  const isInvalid = status === 400 && /parsing|illegal_argument|mapp/.test(error?.type ?? '');
-  return { kind: isInvalid ? 'rejected' : 'delayed', why };
+function bulkLines({ document, index }: BulkEntry): string {
+  const action = { create: { _index: index, _id: document.event.id } };
+  return `${JSON.stringify(action)}\n${JSON.stringify(document)}\n`;
 }
 
 const shipped = async (file: string) =>

@@ -63,6 +63,7 @@ export class LogShipper {
     this.#send = (settings.kind === 'logstash' ? logstashSender : elasticsearchSender)(
       this.#destination,
       parts.log,
+      parts.host.clock,
     );
     this.#running = settings.isOptional ? this.#waitForHost().then(() => this.#run()) : this.#run();
   }
@@ -128,20 +129,27 @@ export class LogShipper {
 
   /** Resolves once each document is stored or rejected for good. */
   async #deliver(documents: readonly LogDocument[]): Promise<void> {
+    /** Why each document that is resent without labels was rejected. The same refusal confirms that. */
+    const rejections = new Map<LogDocument, string>();
     for (let left = documents; left.length > 0; ) {
       const outcomes = await this.#sendInParts(left);
       const again: LogDocument[] = [];
       let delay: string | undefined;
       for (const [index, document] of left.entries()) {
         const outcome = outcomes[index] as LogShippingOutcome;
-        if (outcome.kind === 'stored') this.tally.shipped++;
-        else if (outcome.kind === 'delayed') {
+        if (outcome.kind === 'stored') {
+          this.tally.shipped++;
+        } else if (outcome.kind === 'delayed' && outcome.why !== rejections.get(document)) {
           again.push(document);
           delay = outcome.why;
-        } else if (document.labels === undefined) this.#reject(outcome.why);
-        // Only labels can exceed an index's field limit, so the document is resent without them. Its message
-        // still contains them as text.
-        else again.push({ ...document, labels: undefined });
+        } else if (document.labels === undefined) {
+          this.#reject(outcome.why);
+        } else {
+          // Only labels can exceed an index's field limit. The message still contains them as text.
+          const unlabelled = { ...document, labels: undefined };
+          rejections.set(unlabelled, outcome.why);
+          again.push(unlabelled);
+        }
       }
       left = again;
       if (delay !== undefined) await this.#backOff(delay);

@@ -103,6 +103,75 @@ it.each([
   },
 );
 
+/** `refusalOf(index, message)` returns an item's status and error, or nothing to store it. */
+async function shipToElasticsearch(refusalOf) {
+  const stored = [];
+  const { url, caFile } = await standIn(({ url }, body) => {
+    if (!url.startsWith('/_bulk')) return [200];
+    const parsed = body.trim().split('\n').map(JSON.parse);
+    const items = parsed.flatMap(({ create }, at) => {
+      if (create === undefined) return [];
+      const { message, labels } = parsed[at + 1];
+      const refusal = refusalOf(create._index, message);
+      if (refusal === undefined) stored.push({ index: create._index, message, labels });
+      return { create: refusal ?? { status: 201 } };
+    });
+    return [200, { items }];
+  });
+  const collector = await startCollector({ ELASTICSEARCH_URL: url, ELASTICSEARCH_CA_FILE: caFile });
+  onTestFinished(() => collector.stop());
+  return {
+    stored,
+    send: (records) => collector.send('logs', encodeOtlpLogsRequest(records)),
+    status: async () => (await collector.get('/v1/status')).body.shipping.elasticsearch,
+  };
+}
+
+const refusal = (status, type, reason) => ({ status, error: { type, reason } });
+
+it.each([
+  ['illegal_argument_exception', 'pipeline with id [tidy] does not exist'],
+  ['illegal_argument_exception', 'Validation Failed: 1: this action would add [2] total shards'],
+  ['mapper_parsing_exception', 'Failed to parse mapping: analyzer [words] has not been configured'],
+])('keeps a line with its labels while the cluster says %s: %s', async (type, reason) => {
+  let fault = refusal(400, type, reason);
+  const { stored, send, status } = await shipToElasticsearch(() => fault);
+  await send([{ timeMs: Date.now(), body: 'paid', fields: { order: 7 } }]);
+  await eventually(async () => (await status()).error).toContain(reason);
+
+  fault = undefined;
+  await eventually(() => stored).toMatchObject([{ message: 'paid', labels: { order: '7' } }]);
+});
+
+it.each([
+  ['Document contains at least one immense term', []],
+  ['for a reason that is not known', ['beside']],
+])('drops a line that is refused alone: %s', async (reason, others) => {
+  const { stored, send, status } = await shipToElasticsearch((_index, message) =>
+    message === 'bad' ? refusal(400, 'illegal_argument_exception', reason) : undefined,
+  );
+  await send(lines('bad', ...others));
+  await eventually(status).toMatchObject({ rejected: 1 });
+
+  await send(lines('later'));
+  await eventually(() => stored.map(({ message }) => message)).toEqual([...others, 'later']);
+});
+
+it("sends a line for a read-only index to today's, and waits while that refuses too", async () => {
+  const timeMs = Date.now() - 24 * 3_600_000 + 60_000;
+  const old = `holdfast-logs-${new Date(timeMs).toISOString().slice(0, 10).replaceAll('-', '.')}`;
+  let isAllBlocked = true;
+  const { stored, send, status } = await shipToElasticsearch((index) =>
+    isAllBlocked || index === old ? refusal(403, 'cluster_block_exception', 'blocked') : undefined,
+  );
+  await send([{ timeMs, body: 'late' }]);
+  await eventually(async () => (await status()).error).toContain('blocked');
+
+  isAllBlocked = false;
+  await send(lines('new'));
+  await eventually(() => stored.map(({ message }) => message)).toEqual(['late', 'new']);
+});
+
 it('ships each line to Logstash under one id, despite old files, resends and SIGKILL', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-collector-'));
   const attempts = [];
