@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { createFetchClient } from './browser/index.ts';
-import { createClient, defineApi, implement, openApi } from './index.ts';
+import { defineApi, implement, openApi } from './index.ts';
 import { startServices, type TestServices } from './testing/index.ts';
 
 const all = z.literal('all');
@@ -134,16 +134,6 @@ it('does not take the string that a typed client sends for a number', async () =
   await expect(app.client(api).get_numberOrAll({ q: '5' })).rejects.toMatchObject({
     fields: [{ field: 'q' }],
   });
-});
-
-it.each([
-  ['numberOrAll', 5],
-  ['listOrAll', 'all'],
-])('a typed client repeats a value of %s as JSON, for an older service', async (name, q) => {
-  const requests: unknown[] = [];
-  const client = createClient(api, (...request) => Promise.reject(requests.push(request)));
-  await client[`get_${name}`]({ q }).catch(() => {});
-  expect(JSON.stringify(requests)).toContain('_json');
 });
 
 it('leaves what it has learned about a function out of OpenAPI', () => {

@@ -19,24 +19,15 @@ export const toUrlParameterText = (value: unknown): string =>
 /** Converts the fields of a URL to the schema's types. Returns one candidate for each branch of a union. */
 export type UrlParameterParser = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
-interface UrlReadingOptions {
-  /** Reads as older services do, where a branch for any string takes every text. */
-  readonly prefersStrings?: boolean;
-}
-
 /** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
-export function createUrlParameterParser(
-  root: JsonSchema,
-  isPartial: boolean,
-  options: UrlReadingOptions = {},
-): UrlParameterParser {
+export function createUrlParameterParser(root: JsonSchema, isPartial: boolean): UrlParameterParser {
   const branches = schemaAlternativesOf(root, root).map(
     ({ properties = {}, required = [], additionalProperties }) => {
       const converters = new Map(
-        Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root, options)]),
+        Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root)]),
       );
       const otherSchema = typeof additionalProperties === 'object' ? { ...additionalProperties } : {};
-      const other = urlValueConverter(otherSchema, root, options);
+      const other = urlValueConverter(otherSchema, root);
 
       // Clients omit the parameter for an empty list, and generated clients also omit it for null. A missing
       // required field therefore defaults to an empty list or to null, unless the field may be in the body.
@@ -60,23 +51,19 @@ export function createUrlParameterParser(
 type Text = string | readonly string[];
 
 /** Converts URL text to the schema's type. Text that does not fit is left for validation to report. */
-export function urlValueConverter(
-  schema: JsonSchema,
-  root: JsonSchema,
-  options: UrlReadingOptions = {},
-): (text: Text) => unknown {
+export function urlValueConverter(schema: JsonSchema, root: JsonSchema): (text: Text) => unknown {
   const list = arraySchemaOf(schema, root);
-  const convertScalar = scalarConverter(schema, root, options);
+  const convertScalar = scalarConverter(schema, root);
   if (list === undefined) return (text) => (typeof text === 'string' ? convertScalar(text) : text);
 
-  const first = (list.prefixItems ?? []).map((item) => scalarConverter(item, root, options));
-  const rest = scalarConverter(list.items || {}, root, options);
+  const first = (list.prefixItems ?? []).map((item) => scalarConverter(item, root));
+  const rest = scalarConverter(list.items || {}, root);
   const firstItem = list.prefixItems?.[0] ?? (list.items || {});
   const hasTextItems = includesText(jsonTypesOf(firstItem, root));
-  const isTextItem = textMatcher(firstItem, root, options);
+  const isTextItem = textMatcher(firstItem, root);
 
   const isNullable = jsonTypesOf(schema, root).includes('null');
-  const branches = options.prefersStrings ? [] : schemaAlternativesOf(schema, root);
+  const branches = schemaAlternativesOf(schema, root);
   const listedValues = branches.flatMap((each) => listedValuesOf(each) ?? []);
   const preprocessing = preprocessingOf(schema, root);
 
@@ -94,13 +81,9 @@ export function urlValueConverter(
   };
 }
 
-function scalarConverter(
-  schema: JsonSchema,
-  root: JsonSchema,
-  options: UrlReadingOptions,
-): (text: string) => unknown {
+function scalarConverter(schema: JsonSchema, root: JsonSchema): (text: string) => unknown {
   const types = jsonTypesOf(schema, root).map((type) => (type === 'integer' ? 'number' : type));
-  const takesText = textMatcher(schema, root, options);
+  const takesText = textMatcher(schema, root);
   const preprocessing = preprocessingOf(schema, root);
 
   return (text) => {
@@ -117,18 +100,14 @@ function scalarConverter(
 const distinctFormats: readonly unknown[] = ['uuid', 'email', 'date', 'time'];
 
 /** Returns a check for whether a text stays a string, without trying the other branches of a union. */
-export function textMatcher(
-  schema: JsonSchema,
-  root: JsonSchema,
-  { prefersStrings = false }: UrlReadingOptions = {},
-): (text: string) => boolean {
+export function textMatcher(schema: JsonSchema, root: JsonSchema): (text: string) => boolean {
   const strings = schemaAlternativesOf(schema, root).filter((each) =>
     includesText(jsonTypesOf(each, root)),
   );
 
   // The function of `z.preprocess` may turn any text into one of the strings.
   const isPreprocessed = preprocessingOf(schema, root) !== undefined;
-  if (prefersStrings || isPreprocessed) return () => strings.length > 0;
+  if (isPreprocessed) return () => strings.length > 0;
 
   const takes = (choice: JsonSchema, text: string): boolean => {
     if (preprocessingOf(choice, root) !== undefined) return true;

@@ -10,9 +10,10 @@ export function clientAddressFromGateway(
   const behindProxies = headers[clientAddressHeader];
   if (typeof behindProxies === 'string') return unmappedAddress(behindProxies);
 
-  // The last address is the peer that connected to the gateway. Gateways up to 0.4.0 name the client of a
-  // trusted proxy only here, before that proxy.
-  const hops = String(headers['x-forwarded-for'] ?? '').split(',');
-  const client = hops.at(-2)?.trim() || hops.at(-1)?.trim();
+  // The last address is the peer that connected to the gateway.
+  const client = String(headers['x-forwarded-for'] ?? '')
+    .split(',')
+    .at(-1)
+    ?.trim();
   return client ? unmappedAddress(client) : undefined;
 }

@@ -78,7 +78,7 @@ it('trusts X-Forwarded-For only from a gateway', () => {
   const from = (remoteAddress: string, hops?: string) =>
     gateways.clientOf({ socket: { remoteAddress }, headers: hops ? { 'x-forwarded-for': hops } : {} });
   expect(from('::ffff:10.0.0.1', '203.0.113.7')).toBe('203.0.113.7');
-  expect(from('10.0.0.1', '1.1.1.1, 203.0.113.7, 10.0.0.9')).toBe('203.0.113.7');
+  expect(from('10.0.0.1', '1.1.1.1, 203.0.113.7')).toBe('203.0.113.7');
   expect(from('10.0.0.1')).toBe('10.0.0.1');
   expect(from('10.0.0.1', '2001:db8::7')).toBe(from('10.0.0.1', '2001:db8::8'));
   expect(from('10.0.0.2', '203.0.113.7')).toBe('10.0.0.2');

@@ -130,19 +130,13 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
 }
 
 /**
- * Parses the URL as the service will, whether it runs this version or an older one. The client can then send
- * the `_json` query parameter only when the service would otherwise read a different value, which matters
- * because the oldest services do not know that parameter.
+ * Parses the URL as the service will, so that the client sends the `_json` query parameter only when the
+ * service would otherwise read a different value.
  */
 const urlCheck: LossyEncodingCheck['urlCheck'] = (schema, isPartial) => {
-  const root = jsonSchemaOf(schema, 'input') ?? {};
-  const readers = [false, true].map((prefersStrings) =>
-    createUrlParameterParser(root, isPartial, { prefersStrings }),
-  );
+  const read = createUrlParameterParser(jsonSchemaOf(schema, 'input') ?? {}, isPartial);
   return (fields, texts) =>
-    readers
-      .flatMap((read) => read(texts))
-      .every((each) => firstDifferingField(fields, each, false) === undefined);
+    read(texts).every((each) => firstDifferingField(fields, each, false) === undefined);
 };
 
 /**
