@@ -100,13 +100,22 @@ export interface Implementation<
   >;
   /**
    * Returns a further namespace for idempotency keys, such as the tenant, besides the operation and the user.
-   * It runs after the middleware. Null stands for a request that belongs to no tenant.
+   * It runs after the middleware. Null stands for a request that belongs to no tenant, and `false` in place
+   * of the function says that there are no tenants. It is required if middleware adds to the context.
    */
-  idempotencyScope?(
-    context: NoInfer<
-      Scope<Uses, Tables, Env, Sagas, State> & Omit<MiddlewareContext<Who>, 'response'> & A1 & A2 & A3 & A4
-    >,
-  ): string | number | null | Promise<string | number | null>;
+  readonly idempotencyScope?:
+    | ((
+        context: NoInfer<
+          Scope<Uses, Tables, Env, Sagas, State> &
+            Omit<MiddlewareContext<Who>, 'response'> &
+            A1 &
+            A2 &
+            A3 &
+            A4
+        >,
+      ) => string | number | null | Promise<string | number | null>)
+    | false
+    | undefined;
   /** Formats the body of every error response, except for typed clients. */
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
   // One NoInfer around all of `Handlers` would hide what the options above add to the context.
@@ -263,8 +272,9 @@ function check(api: Api, options: UntypedApiImplementation): void {
   if (!Array.isArray(middleware) || middleware.some((each) => typeof each !== 'function')) {
     refuse(`The middleware of ${api.name} must be a list of functions.`);
   }
-  if (options.idempotencyScope !== undefined && typeof options.idempotencyScope !== 'function') {
-    refuse(`idempotencyScope of ${api.name} must be a function, such as ({ tenant }) => tenant.`);
+  const { idempotencyScope = false } = options;
+  if (idempotencyScope !== false && typeof idempotencyScope !== 'function') {
+    refuse(`idempotencyScope of ${api.name} must be a function, such as ({ tenant }) => tenant, or false.`);
   }
 
   if (!(idempotencyRetentionMs > 0 && Number.isFinite(idempotencyRetentionMs))) {

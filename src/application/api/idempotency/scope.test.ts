@@ -1,6 +1,9 @@
 import { hash } from 'node:crypto';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
+import { startService } from '../../service/index.ts';
 import { defineApi, implement } from '../index.ts';
 import { startServices } from '../testing/index.ts';
 
@@ -20,6 +23,7 @@ const Shop = defineApi('shop', {
 const shopWith = (options) =>
   implement(Shop, {
     middleware: [({ request }, next) => next({ tenant: request.headers['x-tenant'] })],
+    idempotencyScope: false,
     ...options,
     handlers: {
       order: (_, { idempotencyKey }) => idempotencyKey,
@@ -68,6 +72,28 @@ it('keeps the keys of tenants apart, also those for providers', async () => {
   expect(await order({ id: 1 }, as('globex'))).not.toBe(first);
   expect(await order({ id: 1 }, as('acme'))).toBe(first);
   await expect(order({ id: 1 })).rejects.toMatchObject({ code: 'internal' });
+});
+
+it('refuses a keyed request if middleware adds to the context and no scope is set', async () => {
+  const order = vi.fn(() => 'ordered');
+  const lines = [];
+  const log = createLogger({ format: 'text', level: 'error', write: (line) => lines.push(line) });
+  const api = defineApi('shop', { order: keyed, note: { http: 'POST /note', idempotencyKey: 'header' } });
+  const tenancy = ({ request }, next) => next(request.headers.tenant && { tenant: request.headers.tenant });
+  const shop = implement(api, { middleware: [tenancy], handlers: { order, note() {} } });
+  const env = { HOLDFAST_REGISTRY: 'none', DATABASE_FILE: ':memory:' };
+  const running = await startService(shop, { host: nodeHost({ faultsAllowed: false }), env, log });
+  onTestFinished(() => running.drain(100));
+  const post = async (path, headers) =>
+    (await fetch(running.address + path, { method: 'POST', headers, body: '{"id":1}' })).status;
+
+  expect(await post('/rpc/order', { tenant: 'acme' })).toBe(500);
+  expect(order).not.toHaveBeenCalled();
+  expect(lines).toEqual([expect.stringMatching(/adds tenant .*idempotencyScope/)]);
+
+  expect(await post('/rpc/order', {})).toBe(200);
+  expect(await post('/note', { tenant: 'acme' })).toBe(204);
+  expect(await post('/note', { tenant: 'acme', 'idempotency-key': crypto.randomUUID() })).toBe(500);
 });
 
 it('derives the same key for providers as earlier releases', async () => {

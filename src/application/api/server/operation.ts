@@ -48,7 +48,7 @@ export interface OperationDependencies {
   readonly transfers: StreamOrFileHandlerRunner | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly UntypedMiddleware[] | undefined;
-  readonly idempotencyScope?: ((context: object) => unknown) | undefined;
+  readonly idempotencyScope?: ((context: object) => unknown) | false | undefined;
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
 }
 
@@ -246,21 +246,41 @@ class ServedOperation {
     // key.
     const bytes = operation.input === undefined ? request.rawBody?.toString('base64') : undefined;
 
+    const key = typeof keyOf === 'function' ? keyOf(input as never) : request.headers['idempotency-key'];
+    if (key !== undefined) this.#requireScopeDecision(added);
+
     return {
       operation: name,
       user: user && String(user.id),
       scope: await this.#scopeOfKey(admitted, added),
-      key: typeof keyOf === 'function' ? keyOf(input as never) : request.headers['idempotency-key'],
+      key,
       input: bytes ? [sent, bytes] : sent,
       cookies: sentCookies,
       comparesInput: operation.idempotencyMatch !== 'key',
     };
   }
 
+  /**
+   * What middleware adds may name a tenant, whose stored responses no other tenant may get. Only the service
+   * knows: a guessed scope, such as a request id, would let a retry run twice.
+   */
+  #requireScopeDecision(added: object = {}): void {
+    const { api, idempotencyScope } = this.#parts;
+    if (idempotencyScope !== undefined) return;
+
+    const members = Object.keys(added);
+    if (members.length === 0) return;
+    throw new Error(
+      `${this.#binding.name} has an idempotency key, and middleware adds ${members.join(', ')} to its ` +
+        `context. Set idempotencyScope of ${api.name} to a function that returns the tenant, or to false ` +
+        'if there are no tenants.',
+    );
+  }
+
   async #scopeOfKey(admitted: Admitted, added: object | undefined): Promise<IdempotentRequest['scope']> {
     const { name, operation } = this.#binding;
     const { idempotencyScope } = this.#parts;
-    if (idempotencyScope === undefined) return undefined;
+    if (!idempotencyScope) return undefined;
 
     const own = { input: admitted.input, operation: { ...operation, name } };
     const scope = await idempotencyScope(this.#contextOf(admitted, added, own));
