@@ -30,7 +30,8 @@ function shop(library: JobsLibrary): ServiceDefinition {
           await tx.enqueue(Count, n, { dueAtMs });
           await tx.enqueue(Call, n);
           await tx.enqueueAll(Tally, [n, n]);
-          if (n % 5 === 0) throw Object.assign(new Error('Rolled back.'), { statusCode: 409 });
+          if (n % 5 === 0)
+            throw Object.assign(new Error('Rolled back.'), { statusCode: 409, expose: true });
         });
         return {};
       });

@@ -71,11 +71,35 @@ export function toErrorResponse(error: unknown, log?: DetailsLog): ErrorResponse
     const retryAfterS = retryAfterMs === undefined ? undefined : Math.ceil(retryAfterMs / 1_000);
     return { status: error.httpStatus, code, message, details, retryAfterS };
   }
-  const status = (error as { statusCode?: unknown } | null | undefined)?.statusCode;
-  if (typeof status === 'number' && status >= 400 && status < 500) {
-    return refusal(status, String((error as Error).message ?? 'The request was refused.').slice(0, 300));
+  if (hasClientErrorStatus(error) && isMeantForClient(error)) {
+    return refusal(error.statusCode, String(error.message ?? 'The request was refused.').slice(0, 300));
   }
   return refusal(500, 'The service failed to respond.');
+}
+
+interface ErrorWithStatus {
+  readonly statusCode: number;
+  readonly message?: unknown;
+  readonly code?: unknown;
+  readonly expose?: unknown;
+}
+
+function hasClientErrorStatus(error: unknown): error is ErrorWithStatus {
+  const status = (error as Partial<ErrorWithStatus> | null | undefined)?.statusCode;
+  return typeof status === 'number' && status >= 400 && status < 500;
+}
+
+/**
+ * A status alone does not say so, because an SDK's error has the status of this service's own request to a
+ * provider. Fastify's errors have their code, and `expose` is the mark of the package http-errors.
+ */
+const isMeantForClient = ({ code, expose }: ErrorWithStatus): boolean =>
+  expose === true || (typeof code === 'string' && code.startsWith('FST_'));
+
+/** Returns advice for the log line of a 500, if the error's author may have meant it for the client. */
+export function hiddenStatusAdviceOf(error: unknown): { readonly advice: string } | undefined {
+  if (!hasClientErrorStatus(error)) return undefined;
+  return { advice: `To send status ${error.statusCode} and this message, give the error expose: true.` };
 }
 
 /** Returns the headers of an error response. */

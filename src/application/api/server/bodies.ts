@@ -3,7 +3,7 @@
 import type { FileTransferLimits } from '../contract.ts';
 
 export const httpError = (statusCode: number, text: string): Error =>
-  Object.assign(new Error(text), { statusCode });
+  Object.assign(new Error(text), { statusCode, expose: true });
 
 export const bodyTooLargeError = (bytesMax: number): Error =>
   httpError(413, `The body is too large: it may have ${bytesMax} bytes.`);

@@ -16,7 +16,6 @@ import type { TransactionError } from '../../transactions/index.ts';
 import { type Binding, failureDataSchemaOf } from '../contract.ts';
 import { type ApiError, failureStatusAndCodeOf, InvalidInput } from '../errors.ts';
 import type { ErrorEnvelope } from '../wire.ts';
-import { maskUpstreamError } from './foreign-errors.ts';
 
 export const errorResponse = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
   status,
@@ -69,7 +68,7 @@ export async function declaredFailureResponse(
   const isUpstream401 =
     error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
   const isRejectedCall = error instanceof InvalidInput || isUpstream401;
-  if (!isRejectedCall) throw maskUpstreamError(error);
+  if (!isRejectedCall) throw error;
 
   // The error is wrapped, because this operation's caller is not at fault and must not receive the 400 or 401
   // of a downstream call.

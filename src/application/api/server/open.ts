@@ -8,7 +8,6 @@ import { type Api, type Binding, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
 import { ClientAddresses } from './client-addresses.ts';
 import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
-import { maskUpstreamError } from './foreign-errors.ts';
 import { operationListEndpoint } from './listing.ts';
 import { InstanceNotifier } from './notifications.ts';
 import {
@@ -93,9 +92,9 @@ export async function openTypedService(
 
     const components = { users, store, notifier, transfers, addresses };
     const parts = { ...options, api, context, scope, clients, ...components };
-    const endpoints = bindings
-      .map((each) => operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts))
-      .map(hidingForeignErrors);
+    const endpoints = bindings.map((each) =>
+      operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts),
+    );
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
 
     // Saga steps and actions may publish events, so they start only after the event outbox is open.
@@ -129,17 +128,6 @@ function partOwner(stop: () => unknown) {
   };
 
   return { owned, close };
-}
-
-/**
- * Also masks SDK errors that are thrown before the handler runs: during authentication, authorization or
- * validation.
- */
-function hidingForeignErrors(endpoint: Endpoint): Endpoint {
-  const rethrow = (error: unknown): never => {
-    throw maskUpstreamError(error);
-  };
-  return { ...endpoint, handle: (request) => endpoint.handle(request).catch(rethrow) };
 }
 
 const authenticator =

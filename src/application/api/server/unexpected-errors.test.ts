@@ -52,29 +52,32 @@ it('uses the default format where errorBody throws, also for a request that is n
   expect(await response.json()).toEqual({ error: { code: 'not_found', message: 'It is gone.' } });
 });
 
-class PostmarkError extends Error {}
-class InvalidAPIKeyError extends PostmarkError {}
-
 it.each([
-  [{ constructor: InvalidAPIKeyError }, 500],
-  [{ headers: { 'request-id': 'r1' } }, 500],
-  [{ headers: new Headers({ date: 'today' }) }, 500],
-  [{ response: new Response() }, 500],
-  [{ meta: { headers: {} } }, 500],
-  [{ requestId: 'r1', retryable: false }, 500],
-  [{}, 403],
-  [{ headers: { 'retry-after': '1' }, requestId: 'r1', response: { message: 'No.' } }, 403],
-])('an error with a statusCode and %o gives %i in a contract', async (marks, status) => {
+  [{}, 500],
+  [{ code: 'InvalidApiKey' }, 500],
+  [{ expose: false }, 500],
+  [{ expose: true }, 403],
+  [{ code: 'FST_JWT_AUTHORIZATION_TOKEN_INVALID' }, 403],
+])('an error with a statusCode and %o gives %i', async (marks, status) => {
   const refuse = () => Promise.reject(Object.assign(new Error('key 4242'), { statusCode: 403 }, marks));
   const operations = { go: { http: 'GET /go' }, me: { http: 'GET /me', auth: 'required' } };
   const api = defineApi('sdk', operations, { credentials: { header: 'x-key' } });
   const http = (app) => void app.get('/plain', refuse);
-  const service = implement(api, { authenticate: refuse, handlers: { go: refuse, me() {} }, http });
-  await using app = await startServices([service], { env: { LOG_LEVEL: 'silent' } });
+  const lines = [];
+  const service = await startService(
+    implement(api, { authenticate: refuse, handlers: { go: refuse, me() {} }, http }),
+    {
+      host: nodeHost({ faultsAllowed: false }),
+      env: { HOLDFAST_REGISTRY: 'none' },
+      log: createLogger({ format: 'text', level: 'error', write: (line) => lines.push(line) }),
+    },
+  );
+  onTestFinished(() => service.drain(100));
 
-  for (const [path, expected] of Object.entries({ go: status, me: status, plain: 403 })) {
-    const response = await fetch(`${app.address('sdk')}/${path}`, { headers: { 'x-key': 'k' } });
-    expect(response.status).toBe(expected);
-    expect((await response.text()).includes('4242')).toBe(expected === 403);
+  for (const path of ['go', 'me', 'plain']) {
+    const response = await fetch(`${service.address}/${path}`, { headers: { 'x-key': 'k' } });
+    expect(response.status).toBe(status);
+    expect((await response.text()).includes('4242')).toBe(status === 403);
   }
+  expect(lines).toEqual(Array(status === 500 ? 3 : 0).fill(expect.stringContaining('expose: true')));
 });

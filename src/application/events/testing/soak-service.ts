@@ -33,7 +33,7 @@ const source = defineService({
         for (const endMs = clock.nowMs() + holdMs; clock.nowMs() < endMs; await after(clock, 100)) {
           await sql`SELECT 1`.execute(tx);
         }
-        if (rollBack) throw Object.assign(new Error('Rolled back.'), { statusCode: 409 });
+        if (rollBack) throw Object.assign(new Error('Rolled back.'), { statusCode: 409, expose: true });
         return {};
       }),
     );

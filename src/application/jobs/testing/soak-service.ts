@@ -27,7 +27,7 @@ const service = defineService({
           .insertInto('wanted')
           .values(jobs.map(({ id }) => ({ id, due: dueAtMs })))
           .execute();
-        if (rollBack) throw Object.assign(new Error('Rolled back.'), { statusCode: 409 });
+        if (rollBack) throw Object.assign(new Error('Rolled back.'), { statusCode: 409, expose: true });
         return {};
       }),
     );

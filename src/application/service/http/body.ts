@@ -89,10 +89,11 @@ function peekBody(stream: IncomingMessage, bytesMax: number, done: (body: Buffer
   }
   const chunks: Buffer[] = [];
   let bytes = 0;
-  const finish = (error?: Error & { statusCode?: number }): void => {
+  const finish = (error?: Error & { statusCode?: number; expose?: boolean }): void => {
     stream.off('readable', onReadable).off('end', finish).off('error', finish);
     if (error !== undefined) {
       error.statusCode ??= 400;
+      error.expose ??= true;
       // Discards the rest of the body, so that the sender can read the response.
       stream.on('data', () => {});
       done(error);

@@ -14,7 +14,7 @@ export function decompressBody(request: FastifyRequest, body: Buffer): Buffer | 
   const codings = codingsOf(header);
   if (codings === undefined) {
     const text = `Content-Encoding "${header.slice(0, 80)}" is not supported: use ${contentCodings} or none.`;
-    return Object.assign(new Error(text), { statusCode: 415 });
+    return Object.assign(new Error(text), { statusCode: 415, expose: true });
   }
   try {
     return decodeWhole(body, codings, {

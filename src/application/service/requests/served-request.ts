@@ -10,6 +10,7 @@ import {
   defaultErrorBody,
   type ErrorResponse,
   errorHeaders,
+  hiddenStatusAdviceOf,
   toErrorResponse,
   wantsEnvelope,
 } from '../errors.ts';
@@ -109,7 +110,8 @@ export class ServedRequest {
       const timer = host.clock.setTimer(limits.bugAnswerMs, () => this.#reportBug());
       this.#bug = { error, timer };
     } else if (response.status >= 500 && details.isDueToDisconnect !== true) {
-      log.error({ endpoint: details.endpoint ?? this.route, status: 'error', error });
+      const endpoint = details.endpoint ?? this.route;
+      log.error({ endpoint, status: 'error', ...hiddenStatusAdviceOf(error), error });
     }
     return response;
   }
