@@ -39,6 +39,15 @@ it('marks the route of an operation that is declared keyed', () => {
   expect(gateway.routes.at(-1)).toMatchObject({ path: '/orders', idempotent: 'keyed' });
 });
 
+it("refuses an operation that the gateway's own /status would hide", () => {
+  const resolveWith = (options) => {
+    const api = defineApi('shop', { opening: { http: 'GET /status' } }, options);
+    return () => resolveTopology({ services: { shop: { module: './shop.ts', api } } });
+  };
+  expect(resolveWith({})).toThrow(/services\.shop\.api.*\/status itself, so no client could reach opening/);
+  expect(resolveWith({ prefix: '/shop' })).not.toThrow();
+});
+
 it('merges an explicit route with its operation, and keeps the health route', () => {
   const routes = [{ path: '/orders', methods: ['POST'], service: 'orders', rateLimit: { perS: 5 } }];
   const merged = { ...place, rateLimit: { perS: 5 } };

@@ -2,10 +2,29 @@ import type { Api, Operation } from '../../application/api/index.ts';
 import type { System } from './config.ts';
 import { corsHeadersOfOperation } from './contract-headers.ts';
 import type { Route } from './gateway.ts';
+import type { ConfigPath, Problem } from './problem.ts';
 
 /** Returns the contracts that a system's services name. */
 export function apiContractsOfSystem({ services }: System): Api[] {
   return Object.values(services).flatMap(({ api }) => api ?? []);
+}
+
+/** The gateway's status page. Its other own paths are those of every service, which no contract may use. */
+const gatewayStatusPath = '/status';
+
+/** Finds the operations whose requests the gateway would answer itself. `at` leads to the system. */
+export function hiddenOperationProblems({ services }: System, at: ConfigPath): Problem[] {
+  return Object.entries(services).flatMap(([service, { api }]) => {
+    const prefix = api?.prefix ?? '';
+    const hidden =
+      api?.bindings.filter(({ path, isPublic }) => isPublic && prefix + path === gatewayStatusPath) ?? [];
+    return hidden.map(({ name, path }) => ({
+      path: [...at, 'services', service, 'api'],
+      message:
+        `the gateway responds to ${path} itself, so no client could reach ${name}: ` +
+        'give the operation another path, or the contract a prefix',
+    }));
+  });
 }
 
 /**

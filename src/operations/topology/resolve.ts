@@ -2,7 +2,7 @@ import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { type AnyConfig, expandAppConfig, withModuleDefaults } from './app.ts';
 import type { Config } from './config.ts';
-import { apiContractsOfSystem } from './contracts.ts';
+import { apiContractsOfSystem, hiddenOperationProblems } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, ServicePolicy } from './gateway.ts';
 import { planServiceProcesses, portClashes } from './layout.ts';
 import { type ConfigPath, type Problem, pathText } from './problem.ts';
@@ -243,6 +243,7 @@ function gatewayRouteProblems(config: Config): Problem[] {
     ...settings.flatMap((each) => authConfigProblems(each.settings.auth, each.at)),
     ...(isAmbiguous ? [{ path: [...second.at, 'auth'], message }] : []),
     ...routeConfigProblems(placed, gateway),
+    ...config.systems.flatMap((system, index) => hiddenOperationProblems(system, ['systems', index])),
     ...staticPageConfigProblems(pages, gateway.routes),
   ];
 }
