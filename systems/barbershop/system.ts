@@ -21,7 +21,7 @@ const retries = {
   attemptTimeoutMs: 2_000,
   /**
    * Clients also rely on PUT and DELETE being retried on another instance before that timeout. By default
-   * only reads are.
+   * only reads are. See contracts/repeated-writes.ts.
    */
   idempotent: ['PUT /*', 'DELETE /*'],
 };

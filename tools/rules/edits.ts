@@ -202,8 +202,8 @@ export const editsByTestFile: Readonly<Record<string, readonly BreakingEdit[]>> 
     {
       fault: 'a POST is repeatable',
       file: 'src/network/calls/core/repeatability.ts',
-      from: "'after-failure' : 'never'",
-      to: "'after-failure' : 'always'",
+      from: "'declared' : 'never'",
+      to: "'declared' : 'always'",
     },
     {
       fault: 'a call extends its deadline',

@@ -27,10 +27,7 @@ export interface Operation {
    * key.
    */
   readonly http?: `${Method} /${string}` | undefined;
-  /**
-   * The services that may call an operation without `http`. By default all may. It applies when services
-   * authenticate each other with mTLS certificates (service identity).
-   */
+  /** The services that may call an operation without `http`. By default all may. */
   readonly callers?: readonly string[] | undefined;
   /** Whether the handler gets a verified `user`. The default is `none`. */
   readonly auth?: 'none' | 'optional' | 'required' | undefined;
@@ -91,8 +88,8 @@ export interface Operation {
    */
   readonly idempotencyMatch?: 'request' | 'key' | undefined;
   /**
-   * Declares that the handler is safe to repeat, even while it is still running. By default this holds for
-   * GET, while PUT and DELETE are retried only after a lost connection or a failure response.
+   * Declares that the handler is safe to repeat, even while it is still running. By default this holds only
+   * for GET.
    *
    * `'keyed'` also declares that every repetition gets the same response, as when the handler runs a saga
    * with a key from its input. A retry's refusal is then final, and not reported as an unknown outcome.
@@ -189,7 +186,6 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
 
     const methodHasBody = method !== 'GET' && method !== 'DELETE';
     const isInputInUrl = upload || inputIn || operation.ignoresBody;
-    const isIdempotentMethod = method !== 'POST' && method !== 'PATCH';
 
     return {
       name,
@@ -199,7 +195,7 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
       hasBody: methodHasBody && !isInputInUrl,
       isPublic: http !== undefined,
       auth,
-      isRetryable: !!(idempotent ?? (idempotencyKey || isIdempotentMethod)),
+      isRetryable: !!(idempotent ?? (idempotencyKey || method === 'GET')),
       operation,
     };
   });

@@ -26,8 +26,9 @@ const whileHandling = (headers, work) => runInContext(contextFromHeaders(headers
 
 it.each([
   ['GET', undefined, 2],
-  ['PUT', undefined, 2],
-  ['DELETE', undefined, 2],
+  ['PUT', undefined, 1],
+  ['DELETE', undefined, 1],
+  ['PUT', true, 2],
   ['POST', undefined, 1],
   ['PATCH', undefined, 1],
   ['POST', true, 2],

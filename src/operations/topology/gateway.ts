@@ -14,7 +14,7 @@ export type Route<Name extends string = string> = RouteMatcher &
     /**
      * Whether the route's requests may be retried. With `with-key`, only requests with an `Idempotency-Key`
      * may. With `keyed` all may, because the service finds an idempotency key in every request. By default
-     * reads are retried, and PUT and DELETE only after a lost connection or a failure response.
+     * only reads are retried.
      */
     readonly idempotent?: boolean | 'with-key' | 'keyed' | undefined;
     /**

@@ -190,7 +190,7 @@ export class ProxiedRequest implements ForwardingObserver {
       isBare: this.#found.isBare,
       rewriteLocation: route.rewriteLocation,
       rewriteCookies: route.rewriteCookies,
-      lines: lines + claimed + allowed + switching,
+      lines: lines + claimed + allowed + switching + this.#keyLine(repeatability),
       bodyLength: reader.bodyLength,
       upgrade,
       // A WebSocket handshake may be retried too, because no message is exchanged before its response.
@@ -220,11 +220,24 @@ export class ProxiedRequest implements ForwardingObserver {
   #repeatability(): Repeatability {
     const { head, method } = this.#client.reader;
     const { service, idempotent } = this.#route;
+    const { calls } = this.#activeConfig.options;
 
     if (idempotent === 'keyed') return 'always';
-    if (idempotent === 'with-key')
-      return head.valueOf('idempotency-key') === undefined ? 'never' : 'always';
-    return this.#activeConfig.options.calls.repeatability(service, method, this.#found.path, idempotent);
+    if (idempotent !== 'with-key')
+      return calls.repeatability(service, method, this.#found.path, idempotent);
+    if (head.valueOf('idempotency-key') !== undefined) return 'always';
+
+    // A write that the service's policy lists gets a key from the gateway.
+    return calls.repeatability(service, method, this.#found.path) === 'declared' ? 'declared' : 'never';
+  }
+
+  /** Gives all attempts of a repeatable write the same key, so that the service can recognize a late one. */
+  #keyLine(repeatability: Repeatability): string {
+    const { head } = this.#client.reader;
+    if (repeatability !== 'declared' || head.valueOf('idempotency-key') !== undefined) return '';
+
+    const key = Buffer.from(this.#activeConfig.options.host.random.bytes(16)).toString('hex');
+    return `idempotency-key: ${key}\r\n`;
   }
 
   #corsLines(): string {

@@ -134,9 +134,18 @@ describe.each([
     expect(checkLinearizable(registerModel(), history).type).toBe('not-linearizable');
   });
 
-  it('are repeated after a lost connection', async () => {
+  it.each([
+    ['a lost connection', (response) => response.destroy()],
+    ['a failure', (response) => response.writeHead(503).end()],
+  ])('are not repeated after %s', async (_, treatFirst) => {
+    const { ports, seen } = await firstThen(treatFirst, 204);
+    await expect((await connect(ports, {})).remove()).rejects.toMatchObject({ code: 'unavailable' });
+    expect(seen).toEqual(['DELETE']);
+  });
+
+  it('are repeated after a lost connection if they are declared idempotent', async () => {
     const { ports, seen } = await firstThen((response) => response.destroy(), 204);
-    await (await connect(ports, {})).remove();
+    await (await connect(ports, { idempotent: true })).remove();
     expect(seen).toEqual(['DELETE', 'DELETE']);
   });
 
@@ -154,14 +163,39 @@ describe.each([
     'report the refusal of a copy only if the original had no effect: it %s',
     async (_, treatFirst, code) => {
       const { ports } = await firstThen(treatFirst, 404);
-      await expect((await connect(ports, {})).remove()).rejects.toMatchObject({ code });
+      await expect((await connect(ports, { idempotent: true })).remove()).rejects.toMatchObject({ code });
     },
   );
 });
 
+it('the gateway gives all attempts of a declared write one key, and each write its own', async () => {
+  const keys = [];
+  const serve = (request, response) => {
+    const isFirstAttempt = keys.push(request.headers['idempotency-key']) % 2 === 1;
+    response.writeHead(isFirstAttempt ? 503 : 204).end();
+  };
+  const ports = [(await startHttpUpstream(serve)).port, (await startHttpUpstream(serve)).port];
+  const client = await throughGateway(ports, { idempotent: true });
+
+  await client.remove();
+  await client.remove();
+  await client.remove(undefined, { headers: { 'idempotency-key': 'own' } });
+
+  const [first, , second] = keys;
+  expect(keys).toEqual([first, first, second, second, 'own', 'own']);
+  expect(first).not.toBe(second);
+});
+
+it('a fetch client does not repeat a write that is not declared idempotent', async () => {
+  const { ports, seen } = await firstThen((response) => response.destroy(), 204);
+  const client = createFetchClient(registerApi(undefined), { baseUrl: `http://127.0.0.1:${ports[0]}` });
+  await expect(client.remove()).rejects.toMatchObject({ code: 'unavailable' });
+  expect(seen).toEqual(['DELETE']);
+});
+
 it('a fetch client reports an unknown outcome when its repeated write is refused', async () => {
   const { ports } = await firstThen((response) => response.destroy(), 404);
-  const client = createFetchClient(registerApi(undefined), { baseUrl: `http://127.0.0.1:${ports[0]}` });
+  const client = createFetchClient(registerApi(true), { baseUrl: `http://127.0.0.1:${ports[0]}` });
   await expect(client.remove()).rejects.toMatchObject({ code: 'unavailable', mayHaveExecuted: true });
 });
 

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { accessOperations, SessionBody as Session } from './access.ts';
 import { ChangePasswordInput, Credential, FieldProblems, SignUpInput } from './account-forms.ts';
 import { reports } from './problems.ts';
+import { withRepeatedWrites } from './repeated-writes.ts';
 import {
   ErrorDetailBody,
   FirstAndLastNameSchema,
@@ -38,7 +39,7 @@ const wrong = { wrong: { status: 400 } } as const;
 
 export const AuthenApi = defineApi(
   'authen',
-  {
+  withRepeatedWrites({
     signUp: {
       http: 'POST /authen/signup',
       status: 201,
@@ -108,7 +109,7 @@ export const AuthenApi = defineApi(
       http: 'GET /.well-known/jwks.json',
       output: z.object({ keys: z.array(z.unknown()).readonly() }),
     },
-  },
+  }),
   // An error has a `detail` message or, for an invalid form, a list of problems for each field.
   { prefix: '/authen', errorBody: z.union([ErrorDetailBody, z.record(z.string(), z.array(z.string()))]) },
 );

@@ -44,6 +44,7 @@ export const BookingApi = defineApi(
   {
     setHours: {
       http: 'PUT /hours',
+      idempotencyKey: 'header',
       auth: 'required',
       input: NewWorkingHoursConfig,
       output: WorkingHoursConfig,

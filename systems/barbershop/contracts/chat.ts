@@ -1,6 +1,7 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { chatLimits } from './limits.ts';
+import { withRepeatedWrites } from './repeated-writes.ts';
 import {
   ErrorDetailBody,
   FirstAndLastNameSchema,
@@ -50,7 +51,7 @@ const list = { auth: 'required', input: listQuerySchema('chat'), output: z.array
 /** Messages are sent over the WebSocket at `connect_url`. */
 export const ChatApi = defineApi(
   'chat',
-  {
+  withRepeatedWrites({
     start: {
       http: 'POST /chats/start',
       status: 201,
@@ -111,7 +112,7 @@ export const ChatApi = defineApi(
       errors: notFoundErrorSpec,
     },
     status: statusEndpointDefinition,
-  },
+  }),
   { prefix: '/chat', errorBody: ErrorDetailBody },
 );
 

@@ -4,6 +4,7 @@ import { BookingApi } from './booking.ts';
 import { limits } from './files/limits.ts';
 import { problemCodes } from './files/problems.ts';
 import { privateCalendarOperations } from './private-calendars.ts';
+import { withRepeatedWrites } from './repeated-writes.ts';
 import { DateText, ErrorDetailBody, Id, notFoundErrorSpec, Timestamp } from './schemas.ts';
 import { textOperations } from './texts.ts';
 import { Visit } from './visits.ts';
@@ -237,6 +238,11 @@ export const transferOperations = {
 /** All that the booking service serves. `BookingApi` omits what a customer's page should not have to load. */
 export const BookingWithTransferApi = defineApi(
   'booking',
-  { ...BookingApi.operations, ...transferOperations, ...textOperations, ...privateCalendarOperations },
+  withRepeatedWrites({
+    ...BookingApi.operations,
+    ...transferOperations,
+    ...textOperations,
+    ...privateCalendarOperations,
+  }),
   { prefix: '/booking', errorBody: ErrorDetailBody },
 );

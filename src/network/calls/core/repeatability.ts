@@ -1,12 +1,9 @@
 /**
- * @internal When a request that may have taken effect can be sent again. The HTTP method alone does not allow
- * a resend while the original may still be running, because even an idempotent write undoes a later write if
- * it arrives after it.
+ * @internal When a request that may have taken effect can be sent again. The method of a write does not allow
+ * that: the original may still be running, and even a PUT undoes a later write if it finishes after it.
  */
 export type Repeatability =
   | 'never'
-  /** PUT and DELETE: after a lost connection or a failure response, but not after a timeout. */
-  | 'after-failure'
   /** A write that the user has declared idempotent. It is also resent when it is merely slow. */
   | 'declared'
   /**
@@ -21,8 +18,7 @@ const readMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRA
 export function repeatabilityOf(method: string, idempotent: boolean | undefined): Repeatability {
   if (idempotent === false) return 'never';
   if (readMethods.has(method)) return 'always';
-  if (idempotent === true) return 'declared';
-  return method === 'PUT' || method === 'DELETE' ? 'after-failure' : 'never';
+  return idempotent === true ? 'declared' : 'never';
 }
 
 /**
@@ -30,5 +26,5 @@ export function repeatabilityOf(method: string, idempotent: boolean | undefined)
  * cause another to be refused.
  */
 export function isWriteWithoutIdempotencyKey(repeatability: Repeatability | undefined): boolean {
-  return repeatability === 'after-failure' || repeatability === 'declared';
+  return repeatability === 'declared';
 }

@@ -9,19 +9,8 @@ import type { CallTerms } from './terms.ts';
 export function mayRetry(outcome: Outcome, terms: CallTerms): boolean {
   if (isRequestProvablyUnsent(outcome)) return outcome.type === 'failed' && outcome.error.retryable;
   if (!terms.idempotent || terms.isWithinRetry === true) return false;
-  if (terms.repeatability === 'after-failure' && isTimeout(outcome)) return false;
   if (outcome.type === 'failed') return outcome.error.retryable && !outcome.isInconclusiveRefusal;
   return outcome.verdict !== 'ok';
-}
-
-const gatewayTimeoutStatus = 504;
-
-/**
- * Whether the attempt timed out, at this hop or a later one, in which case its work may still be going on.
- */
-function isTimeout(outcome: Outcome): boolean {
-  if (outcome.type === 'failed') return outcome.error.code === 'deadline_exceeded';
-  return outcome.status === gatewayTimeoutStatus;
 }
 
 /**
@@ -40,6 +29,6 @@ export function mayResendWhileInFlight(
 }
 
 export function mayResendSlowCall(terms: CallTerms): boolean {
-  const { idempotent, repeatability, isWithinRetry, isStream } = terms;
-  return idempotent && repeatability !== 'after-failure' && !isWithinRetry && !isStream;
+  const { idempotent, isWithinRetry, isStream } = terms;
+  return idempotent && !isWithinRetry && !isStream;
 }

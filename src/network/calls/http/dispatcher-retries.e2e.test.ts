@@ -144,7 +144,11 @@ describe('dispatcher retries', () => {
       response.writeHead(heard.length < 2 ? 500 : 200).end();
     };
     const calls = stage.calls([await stage.http(handler), await stage.http(handler)]);
-    const options = { dispatcher: calls.dispatcher(), method: 'PUT', body: Buffer.from('again') } as const;
+    const options = {
+      dispatcher: calls.dispatcher(undefined, { idempotent: true }),
+      method: 'PUT',
+      body: Buffer.from('again'),
+    } as const;
     const { statusCode, body } = await undici.request('http://a/', options);
     await body.dump();
     expect(statusCode).toBe(200);
@@ -172,7 +176,7 @@ describe('dispatcher retries', () => {
       response.writeHead(500).end();
     });
     const options = () => ({ method: 'PUT', body: make() as Readable }) as const;
-    const touched = stage.calls([broken, broken]).dispatcher();
+    const touched = stage.calls([broken, broken]).dispatcher(undefined, { idempotent: true });
     const answer = await undici.request('http://a/', { ...options(), dispatcher: touched });
     await answer.body.dump();
     expect([answer.statusCode, seen]).toEqual([500, 1]);

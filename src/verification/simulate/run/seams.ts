@@ -30,7 +30,7 @@ export function patchPlatformForSimulation(patches: MonkeyPatchSet): void {
     'request',
     (process, request) =>
       function (service: string, options: RequestOptions) {
-        const { method = 'GET', path, idempotent = !/^(POST|PATCH)$/.test(method) } = options;
+        const { method = 'GET', path, idempotent = !/^(POST|PATCH|PUT|DELETE)$/.test(method) } = options;
         const what = `${method} ${path.split('?', 1)}`;
         const isCandidate = idempotent && !/^\/_holdfast\/(events|coordinator)/.test(path);
         const fault =

@@ -30,13 +30,14 @@ import { bookableHours, storeHours } from '../store/hours.ts';
 /** Booking by fixed slots of one barber, without services. It shares the calendar and the shop's rules. */
 export const slotHandlers = {
   // Existing appointments keep their time and price.
-  setHours: (hours, { guard, user, host }) =>
-    guard.write([userLockKey(user.id)], async (tx) => {
-      if (await isUserErased(tx, user.id)) throw invalidCredentialsError();
-      await storeHours(tx, user.id, hours, nowMsOf({ host }));
-      await wakeWaitingList(tx);
-      return hours;
-    }),
+  async setHours(hours, { tx, guard, user, host }) {
+    await guard.check(tx, [userLockKey(user.id)]);
+    if (await isUserErased(tx, user.id)) throw invalidCredentialsError();
+
+    await storeHours(tx, user.id, hours, nowMsOf({ host }));
+    await wakeWaitingList(tx);
+    return hours;
+  },
 
   hours: async ({ employee_id: id }, context) => (await hoursOf(id, context)) ?? {},
 
