@@ -46,10 +46,7 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    * authenticate each other with mTLS certificates, it admits only the service itself and the operator.
    */
   readonly requireKey: onRequestHookHandler;
-  /**
-   * Like `requireKey`, but it also admits these services when services authenticate each other with mTLS
-   * certificates. `'*'` admits every service.
-   */
+  /** Like `requireKey`, but it admits these services, the service itself and the operator. `'*'` is all. */
   requireCaller(...services: AllowedCallers): onRequestHookHandler;
   /** @internal The `allow` of the service's definition. */
   readonly allowed?: Allowed | undefined;
@@ -148,10 +145,7 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly public?:
     | { readonly tls?: { readonly cert: string; readonly key: string } | undefined }
     | undefined;
-  /**
-   * The other services that may call on behalf of users, run actions or read events. It applies when services
-   * authenticate each other with mTLS certificates (service identity).
-   */
+  /** The other services that may call on behalf of users, run actions or read events. */
   readonly allow?: Allowed | undefined;
   /** Metadata that each instance registers with: up to 32 short strings. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;

@@ -12,6 +12,8 @@ export interface Host {
   readonly network: Network;
   readonly disk: Disk;
   readonly faults: Faults;
+  /** @internal Set in a service's context: the name that its calls and links give to their peers. */
+  readonly serviceName?: string | undefined;
   /** @internal Only a real host that allows faults has one. */
   readonly messages?: MessageRecord | undefined;
   /** True in the simulator, where code must not bypass these interfaces to use real sockets or files. */

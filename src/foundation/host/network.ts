@@ -65,6 +65,11 @@ export interface ConnectionHandlers {
 }
 
 export interface Connection {
+  /**
+   * @internal Set by the port that has accepted the connection, for a protocol in which the peer gives the
+   * name of its service. Returns why that service is refused, if it is.
+   */
+  checkService?: ((service: string) => string | undefined) | undefined;
   readonly remote: Address;
   /**
    * Queues bytes, even before `opened`. All are accepted; false means that the queue is over its limit, so

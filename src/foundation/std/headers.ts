@@ -1,6 +1,9 @@
 /** The header that carries the cluster key to internal endpoints. */
 export const keyHeader = 'x-holdfast-key';
 
+/** @internal The header in which a service gives its name. Only a certificate proves that name. */
+export const callerHeader = 'x-holdfast-caller';
+
 /**
  * The header in which the gateway tells a service that the route's `cors` allows the request's origin.
  * @internal

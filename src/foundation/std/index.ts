@@ -22,6 +22,7 @@ export { hash32 } from './hash.ts';
 export { HashRing } from './hash-ring.ts';
 export {
   allowedOriginHeader,
+  callerHeader,
   clientAddressHeader,
   cookiesAllowedHeader,
   envelopeType,

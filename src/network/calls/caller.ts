@@ -35,8 +35,8 @@ export interface CallPreferences {
   /** Timeout of each attempt. The default comes from the service's policy. */
   readonly attemptTimeoutMs?: number | undefined;
   /**
-   * Whether the call is safe to send twice, even while its first attempt runs. By default this is true for
-   * reads, while PUT and DELETE are repeated only after a lost connection or a failure response.
+   * Whether the call is safe to send twice, even while its first attempt runs. By default this is true only
+   * for reads.
    */
   readonly idempotent?: boolean | undefined;
   /**
@@ -68,8 +68,8 @@ export interface RequestOptions extends ResponsePreferences {
   readonly signal?: AbortSignal | undefined;
   /**
    * The template of `path`, such as `/orders/:id`, if the service has that route from `serveRoutes`. The call
-   * then uses a link where the instance offers one. Giving up a write that has a `signal` resets that link,
-   * so that the handler notices.
+   * then uses a link where the instance offers one. The handler notices when a write that has a `signal` is
+   * given up.
    */
   readonly route?: string | undefined;
   /** The request this call belongs to; by default the one being handled. */

@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Transport } from '@connectrpc/connect';
 import type { Dispatcher } from 'undici';
 import type { Clock } from '../../foundation/host/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { callerHeader, HoldfastError } from '../../foundation/std/index.ts';
 import { addresseeHeader } from './addressee.ts';
 import type {
   CallPreferences,
@@ -257,6 +257,8 @@ class ProcessCalls implements Calls, TransportCallStarter {
       traceparent: formatTraceparent(trace, target.spanId),
       [timeoutHeader]: String(Math.max(1, Math.floor(target.remainingMs))),
     };
+    const { serviceName } = this.#options.host;
+    if (serviceName !== undefined) headers[callerHeader] = serviceName;
     if (target.addressee !== undefined) headers[addresseeHeader] = target.addressee;
     const overall = target.attempt + inheritedAttempt - 1;
     if (overall > 1) headers[attemptHeader] = String(overall);

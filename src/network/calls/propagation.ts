@@ -1,10 +1,12 @@
+import { callerHeader } from '../../foundation/std/index.ts';
 import { addresseeHeader } from './addressee.ts';
 import { attemptHeader, previousAttemptsHeader, timeoutHeader } from './context.ts';
 
 export type HeaderValue = string | string[];
 
-/** The headers that carry an attempt's target service, deadline and number. */
+/** The headers that carry an attempt's caller, target service, deadline and number. */
 export const attemptHeaderNames: ReadonlySet<string> = new Set([
+  callerHeader,
   addresseeHeader,
   timeoutHeader,
   attemptHeader,

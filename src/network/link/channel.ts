@@ -14,7 +14,7 @@ import { OutgoingFrameBuffer } from './outbox.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
 import { magic } from './wire.ts';
 
-export type LinkHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults' | 'messages'>;
+export type LinkHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults' | 'messages' | 'serviceName'>;
 
 /** The consumer of a channel: first the handshake, then the link. */
 export interface FrameChannelListener {

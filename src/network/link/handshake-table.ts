@@ -58,7 +58,7 @@ export class LinkHandshakeTracker {
   }
 
   accept(connection: Connection): FrameChannel {
-    const { pending, channel } = this.#createPending(undefined);
+    const { pending, channel } = this.#createPending(undefined, connection.checkService);
     if (this.#accepted.size >= this.#options.limits.handshakesMax) this.#evictOne();
     this.#accepted.set(channel, pending);
     channel.attach(connection);
@@ -93,13 +93,24 @@ export class LinkHandshakeTracker {
     pending.turnAway();
   }
 
-  #createPending(expected: string | undefined): {
+  #createPending(
+    expected: string | undefined,
+    checkService?: Connection['checkService'],
+  ): {
     readonly pending: HandshakingConnection;
     readonly channel: FrameChannel;
   } {
     const { host, limits, owner, mac, checkHello, seen, onInput, onEmpty } = this.#options;
     const role = expected === undefined ? 'acceptor' : 'dialler';
-    const handshake = new LinkHandshake({ role, own: this.#hello(), expected, mac, checkHello, seen });
+    const handshake = new LinkHandshake({
+      role,
+      own: this.#hello(),
+      expected,
+      mac,
+      checkHello,
+      checkService,
+      seen,
+    });
     const pending = new HandshakingConnection({ handshake, owner, expected, clock: host.clock, limits });
     const channel = new FrameChannel({
       host,
@@ -134,6 +145,7 @@ export class LinkHandshakeTracker {
       address,
       session,
       payload,
+      service: host.serviceName,
     };
   }
 }

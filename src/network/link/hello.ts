@@ -18,10 +18,13 @@ export interface HelloMessage {
   readonly session: string;
   /** Application data. */
   readonly payload: Uint8Array;
+  /** The service that the process says it is. An operator's program, and 0.10.0, name none. */
+  readonly service?: string | undefined;
 }
 
 export const nonceBytes = 32;
 const fixedBytes = 2 + 2 + 1 + nonceBytes + 4;
+const serviceBytesMax = 255;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
@@ -32,8 +35,8 @@ export function isValidSessionId(text: string): boolean {
 
 /**
  * The layout is: min u16 | max u16 | keyed u8 | nonce 32 | window u32 | address u8 + text | session u8 + text
- * | payload u16 + bytes. An earlier version ignores fields that a later one appends, although the HMAC proof
- * covers them.
+ * | payload u16 + bytes | optionally service u8 + text. An earlier version ignores fields that a later one
+ * appends, although the HMAC proof covers them.
  */
 export function encodeHello(hello: HelloMessage): Uint8Array {
   const address = encoder.encode(hello.address);
@@ -52,7 +55,10 @@ export function encodeHello(hello: HelloMessage): Uint8Array {
   }
   bytes.set([payload.length >>> 8, payload.length], at);
   bytes.set(payload, at + 2);
-  return bytes;
+  if (hello.service === undefined) return bytes;
+
+  const service = encoder.encode(hello.service).subarray(0, serviceBytesMax);
+  return new Uint8Array([...bytes, service.length, ...service]);
 }
 
 /** Returns undefined if the bytes are not a valid hello. */
@@ -76,6 +82,7 @@ export function decodeHello(bytes: Uint8Array): HelloMessage | undefined {
     address: address.text,
     session: session.text,
     payload: bytes.slice(start, end),
+    service: readText(bytes, end, serviceBytesMax)?.text,
   };
 }
 

@@ -70,7 +70,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
     expect(link.peer).toMatchObject({
       address: b.address,
       session: 'session-1',
-      version: 2,
+      version: 3,
       proved: false,
     });
     expect(utf8Text(link.peer?.hello)).toBe('hello of session-1');
@@ -79,22 +79,19 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
     await stage.close?.();
   });
 
-  it.each([
-    ['carry the traceparent that each was sent with', {}, [undefined, traceparent, undefined]],
-    ['omit the traceparent for a version 1 peer', { versions: { min: 1, max: 1 } }, [undefined]],
-  ] as const)('%s', async (_text, older, [first, second, third]) => {
+  it('carry the traceparent that each was sent with', async () => {
     const stage = make();
     const heard: unknown[] = [];
     const message: LinkListener['message'] = (_, kind, __, trace) => heard.push([kind, trace]);
-    const [a, b] = await startConnectedLinkTestPeers(stage, {}, { ...older, listener: { message } });
+    const [a, b] = await startConnectedLinkTestPeers(stage, {}, { listener: { message } });
     for (const [kind, trace] of [undefined, traceparent, undefined].entries()) {
       expect(a.link(b)?.send(kind, utf8Bytes('x'), trace)).toBe(true);
     }
     await stage.until(() => heard.length === 3, 'all have come');
     expect(heard).toEqual([
-      [0, first],
-      [1, second],
-      [2, third],
+      [0, undefined],
+      [1, traceparent],
+      [2, undefined],
     ]);
     await stage.close?.();
   });

@@ -21,17 +21,27 @@ export interface Link {
    * Sends a message. `kind` is an integer below 2^16. `payload` has at most `payloadBytesMax` bytes and must
    * not be modified afterwards. Returns true if the message was accepted: it then arrives once and in order,
    * unless the link goes down first. Returns false if the link is down or its queue is full; in the latter
-   * case the listener's `drained` follows. `traceparent` (W3C Trace Context, 55 characters) is passed on if
-   * the peer supports it.
+   * case the listener's `drained` follows. `traceparent` (W3C Trace Context, 55 characters) is passed on
+   * with it.
    */
   send(kind: number, payload: Uint8Array, traceparent?: string): boolean;
-  /** Sends a request. `done` is called once, asynchronously. `timeoutMs` may be infinite. */
+  /**
+   * Sends a request. `done` is called once, asynchronously. `timeoutMs` may be infinite. Returns the
+   * request's id on the current connection, or undefined if it was not sent.
+   */
   request(
     kind: number,
     payload: Uint8Array,
     timeoutMs: number,
     done: (outcome: RequestOutcome) => void,
-  ): void;
+  ): number | undefined;
+  /** @internal Whether the link is up, and its peer understands `cancel`. */
+  readonly canCancel?: boolean;
+  /**
+   * @internal Tells the peer that a request has been given up. Call it only before the request's `done`,
+   * which is still called.
+   */
+  cancel?(requestId: number): void;
   /**
    * Opens a stream of bytes, both ways. Undefined while the link is down, has too many streams, or has a
    * queue over its bound.
@@ -44,11 +54,6 @@ export interface Link {
    * nothing. A later `connect`, or a dial by the peer, creates a new link. Closing twice does nothing.
    */
   close(): void;
-  /**
-   * @internal Resets the current connection, and discards whatever has not been sent. The link goes down, and
-   * is dialled again.
-   */
-  reset?(): void;
 }
 
 /** The identity of the peer while a link is up. */
@@ -88,6 +93,11 @@ export interface Reply {
   answer(payload: Uint8Array): void;
   /** The reason is cut to `reasonBytesMax` bytes. */
   refuse(reason: string): void;
+  /**
+   * @internal Calls back once if the peer cancels the request, or the link goes down, before the response. A
+   * cancellation is noticed only from this call on. A cancelled request still needs a response.
+   */
+  onAbandoned?(listener: () => void): void;
 }
 
 /**

@@ -19,7 +19,7 @@ import type {
 import type { LinkMessageRecorder } from './message-recorder.ts';
 import type { HandshakingConnection } from './pending-connection.ts';
 import { LinkSession } from './session.ts';
-import { linkFrameTypes } from './wire.ts';
+import { firstLinkVersionWithCancel, linkFrameTypes } from './wire.ts';
 
 export interface PeerLinkOptions {
   readonly address: string;
@@ -99,12 +99,23 @@ export class PeerLink implements Link {
     payload: Uint8Array,
     timeoutMs: number,
     done: (outcome: RequestOutcome) => void,
-  ): void {
+  ): number | undefined {
     const session = this.#open;
-    if (session?.request(kind, payload, timeoutMs, done) === true) return;
+    const id = session?.request(kind, payload, timeoutMs, done);
+    if (id !== undefined) return id;
+
     const outcome: RequestOutcome =
       session === undefined ? { kind: 'down', mayHaveBeenDelivered: false } : { kind: 'busy' };
     this.#options.clock.setTimer(0, () => done(outcome));
+    return undefined;
+  }
+
+  get canCancel(): boolean {
+    return (this.peer?.version ?? 0) >= firstLinkVersionWithCancel;
+  }
+
+  cancel(requestId: number): void {
+    if (this.canCancel) this.#open?.cancel(requestId);
   }
 
   openStream(kind: number, payload: Uint8Array, handlers: StreamHandlers): LinkStream | undefined {
@@ -124,18 +135,6 @@ export class PeerLink implements Link {
     this.#options.clock.setTimer(0, () => {
       this.#end({ kind: 'closed', message: 'The link was closed here.' });
       this.#options.onForgotten(this);
-    });
-  }
-
-  reset(): void {
-    const session = this.#open;
-    if (session === undefined) return;
-
-    const reason: DownReason = { kind: 'lost', message: 'The connection was reset here.' };
-    session.drop(reason);
-    // Callbacks are deferred, as in `close`.
-    this.#options.clock.setTimer(0, () => {
-      if (this.#open === session) this.#onSessionEnded(reason);
     });
   }
 

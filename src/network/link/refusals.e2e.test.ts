@@ -12,8 +12,8 @@ const key = { clusterKey: 'the key' };
 
 function helloOf(address: string, session = `session of ${address}`): Uint8Array {
   return encodeHello({
-    versionMin: 1,
-    versionMax: 1,
+    versionMin: 2,
+    versionMax: 2,
     keyed: true,
     nonce: new Uint8Array(nonceBytes),
     streamWindowBytes: 1,
@@ -64,7 +64,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake is refused when the sides have no protocol version in common', async () => {
     const stage = make();
-    const [a, b] = await startLinkTestPeers(stage, { versions: { min: 3, max: 4 } }, {});
+    const [a, b] = await startLinkTestPeers(stage, { versions: { min: 4, max: 5 } }, {});
     b.connect(a);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([a.refusals(), b.refusals()]).toEqual([['version here'], ['version there']]);

@@ -10,9 +10,9 @@ import type { DownReason, Link, LinkListener, LinkStream, RequestOutcome, Stream
 import type { LinkMessageRecorder } from './message-recorder.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
 import { decodeReasonText, encodeReasonText } from './reason.ts';
-import { ServedLinkRequest } from './served-request.ts';
+import { ServedLinkRequest, type ServedRequestSession } from './served-request.ts';
 import { StreamMultiplexer } from './streams.ts';
-import { firstLinkVersionWithTracing, linkFrameTypes, traceparentBytes } from './wire.ts';
+import { linkFrameTypes, traceparentBytes } from './wire.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
 
@@ -41,12 +41,14 @@ export interface LinkSessionOptions {
  * One connection of a link, from the end of its handshake. Invariant: once the session has ended, the
  * listener gets no further input from it, and all its requests and streams end.
  */
-export class LinkSession implements FrameChannelListener {
+export class LinkSession implements FrameChannelListener, ServedRequestSession {
   readonly liveness: LivenessMonitor;
   readonly channel: FrameChannel;
   readonly #options: LinkSessionOptions;
   readonly #requests: PendingRequests<Waiting>;
   readonly #streams: StreamMultiplexer;
+  /** The peer's requests whose handlers want to know if they are abandoned, by id. */
+  readonly #watched = new Map<number, ServedLinkRequest>();
   #sentMessages = 0;
   #receivedMessages = 0;
   #served = 0;
@@ -76,7 +78,7 @@ export class LinkSession implements FrameChannelListener {
       this.#owesDrained = true;
       return false;
     }
-    if (traceparent !== undefined && this.#options.peer.version >= firstLinkVersionWithTracing) {
+    if (traceparent !== undefined) {
       assert(traceparent.length === traceparentBytes, 'a traceparent is one of version 00');
       this.#put(linkFrameTypes.trace, 0, 0, Buffer.from(traceparent, 'latin1'));
     }
@@ -91,14 +93,18 @@ export class LinkSession implements FrameChannelListener {
     payload: Uint8Array,
     timeoutMs: number,
     done: (outcome: RequestOutcome) => void,
-  ): boolean {
-    if (!this.#hasRoom || this.#requests.full) return false;
+  ): number | undefined {
+    if (!this.#hasRoom || this.#requests.full) return undefined;
     const id = this.#requests.nextId();
     const timer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : this.#timeOut(id, timeoutMs);
     this.#put(linkFrameTypes.request, kind, id, payload);
     this.#requests.add(id, { done: { done, timer }, position: this.channel.out.totalBytes });
     this.channel.countFrame();
-    return true;
+    return id;
+  }
+
+  cancel(id: number): void {
+    if (!this.#over) this.#put(linkFrameTypes.cancel, 0, id);
   }
 
   #timeOut(id: number, timeoutMs: number): Timer {
@@ -142,6 +148,8 @@ export class LinkSession implements FrameChannelListener {
       done.done({ kind: 'down', mayHaveBeenDelivered: position <= this.#leftBytes });
     }
     this.#streams.drop(reason.message);
+    for (const request of this.#watched.values()) request.abandon();
+    this.#watched.clear();
   }
 
   /** Runs the liveness check and sends a heartbeat if one is due. */
@@ -199,6 +207,7 @@ export class LinkSession implements FrameChannelListener {
       this.#options.recorder?.received(link, this.#receivedMessages);
       listener.message(link, kind, payload, traceparent);
     } else if (type === linkFrameTypes.request) this.#serve(kind, id, payload);
+    else if (type === linkFrameTypes.cancel) this.#watched.get(id)?.abandon();
     else if (type === linkFrameTypes.answer) this.#onResponse(id, { kind: 'answered', payload });
     else if (type === linkFrameTypes.rejection) {
       this.#onResponse(id, { kind: 'refused', reason: decodeReasonText(payload) });
@@ -236,10 +245,8 @@ export class LinkSession implements FrameChannelListener {
     else if (this.#served >= limits.requestsServedMax)
       this.#reject(id, 'Too many requests are in flight there.');
     else {
-      const { length } = payload;
-      this.#countServed(1, length);
-      const reply = new ServedLinkRequest((response) => this.#respond(id, length, response));
-      listener.request(link, kind, payload, reply);
+      this.#countServed(1, payload.length);
+      listener.request(link, kind, payload, new ServedLinkRequest(this, id, payload.length));
     }
   }
 
@@ -249,9 +256,15 @@ export class LinkSession implements FrameChannelListener {
     this.channel.hold(this.#servedBytes > this.#options.limits.requestsServedBytesMax);
   }
 
-  #respond(id: number, requestBytes: number, response: Uint8Array | string): void {
+  watch(request: ServedLinkRequest): void {
+    if (this.#over) request.abandon();
+    else this.#watched.set(request.id, request);
+  }
+
+  respond({ id, payloadBytes }: ServedLinkRequest, response: Uint8Array | string): void {
     if (this.#over) return;
-    this.#countServed(-1, -requestBytes);
+    this.#watched.delete(id);
+    this.#countServed(-1, -payloadBytes);
     if (typeof response === 'string') this.#reject(id, response);
     else this.#put(linkFrameTypes.answer, 0, id, response);
     this.channel.countFrame();

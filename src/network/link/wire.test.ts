@@ -10,7 +10,7 @@ import { frameHeaderProblem, linkFrameTypes, linkVersionMax, magic } from './wir
  * negotiate, breaks every running system.
  */
 const golden = {
-  version: 2,
+  version: 3,
   magic: '484f4c444c4e4b31',
   frames: [
     '00000000 10 00 0000 00000000',
@@ -25,6 +25,7 @@ const golden = {
     '00000004 19 00 0000 00000003 00010000',
     '00000000 1a 00 0000 00000000',
     `00000037 1b 00 0000 00000000 ${'30'.repeat(55)}`,
+    '00000000 1c 00 0000 00000002',
   ],
   hello: `0001 0002 01 ${'aa'.repeat(32)} 00040000 0e 3132372e302e302e313a38303930 01 73 0003 010203`,
   /**
@@ -63,7 +64,7 @@ function frameHex(type: number, kind?: number, id?: number, payload?: Uint8Array
 const abc = new Uint8Array([97, 98, 99]);
 
 describe('the wire format', () => {
-  it('encodes frames as the golden bytes of version 2', () => {
+  it('encodes frames as the golden bytes of version 3', () => {
     expect(linkVersionMax).toBe(golden.version);
     expect(hex(magic)).toBe(golden.magic);
     const { heartbeat, message, request, answer, rejection, close, credit, trace } = linkFrameTypes;
@@ -81,6 +82,7 @@ describe('the wire format', () => {
       frameHex(credit, 0, 3, new Uint8Array([0, 1, 0, 0])),
       frameHex(close),
       frameHex(trace, 0, 0, utf8Bytes('0'.repeat(55))),
+      frameHex(linkFrameTypes.cancel, 0, 2),
     ];
     expect(frames).toEqual(golden.frames.map(squeezed));
     expect(frameHex(adopt, 0, 9)).toBe(squeezed(golden.adoption));
@@ -117,7 +119,7 @@ describe('a frame header', () => {
       [0, 0, 0, 0, 0],
       [5, 0, 0, 0, 0],
       [27, 0, 0, 0, 54],
-      [28, 0, 0, 0, 0],
+      [29, 0, 0, 0, 0],
       [255, 0, 0, 0, 0],
       [heartbeat, 0, 0, 0, 1],
       [heartbeat, 0, 1, 0, 0],
@@ -138,7 +140,9 @@ describe('a hello', () => {
   const bytes = encodeHello(hello);
 
   it('a hello ignores trailing bytes that a later version may append', () => {
-    expect(decodeHello(new Uint8Array([...bytes, 1, 2, 3]))).toEqual(hello);
+    const named = { ...hello, service: 'a' };
+    expect(hex(encodeHello(named))).toBe(`${hex(bytes)}0161`);
+    expect(decodeHello(new Uint8Array([...encodeHello(named), 1, 2, 3]))).toEqual(named);
   });
 
   it('a hello is rejected when it is truncated at any length', () => {

@@ -1,5 +1,5 @@
 /**
- * The bytes on a connection, version 2. Each side first sends the magic, then frames:
+ * The bytes on a connection, version 3. Each side first sends the magic, then frames:
  *
  *     length u32 | type u8 | zero u8 | kind u16 | id u32 | payload
  *
@@ -7,15 +7,14 @@
  * this header and the hello never change; everything else may with the version the hellos agree on. The
  * golden bytes in wire.test.ts change together with `linkVersionMax`.
  *
- * Version 2 has `trace`, which is not sent to peers that speak version 1.
+ * Version 3 has `cancel`, which is not sent to peers that speak version 2, as 0.10.0 does.
  */
 export const magic: Uint8Array = new TextEncoder().encode('HOLDLNK1');
 export const frameHeaderBytes = 12;
 
-export const linkVersionMin = 1;
-export const linkVersionMax = 2;
-/** The first version that supports `trace` frames. */
-export const firstLinkVersionWithTracing = 2;
+export const linkVersionMin = 2;
+export const linkVersionMax = 3;
+export const firstLinkVersionWithCancel = 3;
 
 export const linkFrameTypes = {
   /** The frame that identifies the sender; see `encodeHello`. */
@@ -58,6 +57,8 @@ export const linkFrameTypes = {
    * belongs to.
    */
   trace: 27,
+  /** The sender has given up the request with this id. It still gets an `answer` or a `rejection`. */
+  cancel: 28,
 } as const;
 
 /** The length of a version 00 `traceparent`. */
@@ -88,6 +89,7 @@ const shapes: readonly (Shape | undefined)[] = Object.assign([] as (Shape | unde
   [linkFrameTypes.credit]: { kind: false, id: true, length: [4] },
   [linkFrameTypes.close]: plain,
   [linkFrameTypes.trace]: { kind: false, id: false, length: [traceparentBytes] },
+  [linkFrameTypes.cancel]: { kind: false, id: true, length: [0] },
 });
 
 /** Validates a header on its own. Returns a description such as "sent a frame of ...", if it is invalid. */

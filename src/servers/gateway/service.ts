@@ -151,7 +151,8 @@ async function addRevocations(
     { onRequest: context.requireCaller('*') },
     async ({ params, query, socket }, reply) => {
       const hasIdentity = callerOf({ socket }) !== undefined;
-      if (hasIdentity) callerCheck(issuersOf(rules()), 'the services that issue its tokens')({ socket });
+      if (hasIdentity)
+        callerCheck(context.host, issuersOf(rules()), 'the services that issue its tokens')({ socket });
 
       const untilMs = revokedUntilMs(query.until_ms, context.host.clock);
       activeConfig.revoke(params.user, untilMs);

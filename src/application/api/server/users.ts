@@ -37,7 +37,11 @@ export async function openRequestAuthenticator(
 ): Promise<RequestAuthenticator> {
   const { clusterKey } = context.env;
   const hasKey = keyCheck(clusterKey);
-  const checkCaller = callerCheck(context.allowed?.users, 'allow.users, who may pass on a user');
+  const checkCaller = callerCheck(
+    context.host,
+    context.allowed?.users,
+    'allow.users, who may pass on a user',
+  );
   const users = authenticate ? ownUsers(authenticate) : await gatewayUsers(service, context);
 
   return {

@@ -1,13 +1,16 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Host } from '../../../foundation/host/index.ts';
 import { inProcessPeerOf } from '../../../foundation/local-sockets/index.ts';
-import { areCallers, HoldfastError } from '../../../foundation/std/index.ts';
+import { areCallers, callerHeader, HoldfastError } from '../../../foundation/std/index.ts';
 import { callerOf, clusterTls, operatorIdentity } from '../../../foundation/tls/index.ts';
+import type { Variables } from '../settings/environment.ts';
 
 /** Names of services. `'*'` stands for every service. The service itself and the operator need no entry. */
 export type AllowedCallers = readonly string[];
 
 /**
- * The other services that may use each part of a service. It applies only when services authenticate each
- * other with mTLS certificates (service identity).
+ * The other services that may use each part of a service. A list that is written always applies. The defaults
+ * apply only when services authenticate each other with mTLS certificates (service identity).
  */
 export interface Allowed {
   /** The services that may call on behalf of a user. The default is none. */
@@ -22,16 +25,17 @@ export interface Allowed {
 
 export const everyService: AllowedCallers = ['*'];
 
-type Request = Parameters<typeof callerOf>[0];
+type Request = Parameters<typeof callerOf>[0] & { readonly headers?: IncomingHttpHeaders };
 
 /** @internal Throws `permission_denied` for a request of a service that is not listed. */
 export type AllowedCallerGuard = (request: Request) => void;
 
 /**
- * @internal `list` names the option for the error message. Without service identity every request passes,
- * except that an explicit list is still enforced between services in the same process.
+ * @internal `list` names the option for the error message. The caller is known from its certificate or its
+ * in-process connection. Otherwise it is whoever it says it is, and the operator if it gives no name.
  */
 export function callerCheck(
+  { serviceName }: Pick<Host, 'serviceName'>,
   callers?: AllowedCallers,
   list = 'the callers of this endpoint',
 ): AllowedCallerGuard {
@@ -39,23 +43,30 @@ export function callerCheck(
   const names = new Set([operatorIdentity, ...(callers ?? [])]);
   if (names.has('*') && identity === undefined) return () => {};
 
-  return (request) => {
-    const local = inProcessPeerOf(request.socket);
-    const holdsLocally = local !== undefined && (local.hasIdentity || callers !== undefined);
-    const own = holdsLocally ? local.service : identity;
-    if (own === undefined) return;
-
-    const caller = holdsLocally ? local.caller : callerOf(request);
+  const check = (own: string | undefined, caller: string | undefined): void => {
     if (caller !== undefined && (caller === own || names.has(caller) || names.has('*'))) return;
     const text = `${own} refuses ${caller ?? 'a client without a certificate'}, which is not among ${list}.`;
     throw new HoldfastError('permission_denied', text);
   };
+
+  const isWritten = callers !== undefined;
+  return (request) => {
+    const local = inProcessPeerOf(request.socket);
+    if (local !== undefined && (local.hasIdentity || isWritten)) check(local.service, local.caller);
+    else if (identity !== undefined) check(identity, callerOf(request));
+    else if (isWritten) check(serviceName, String(request.headers?.[callerHeader] ?? operatorIdentity));
+  };
 }
 
-/** The gateway's transaction coordinator is a thread of the gateway, so it has the gateway's certificate. */
+/** The gateway's transaction coordinator is a thread of the gateway, so it has the gateway's name. */
+const identityOf = (service: string): string => (service === 'gateway-coordinator' ? 'gateway' : service);
+
+/** Returns the name by which lists know a service: that in the config, in a form that fits in a header. */
+export const callerNameOf = (service: string, { HOLDFAST_SERVICE }: Variables = {}): string =>
+  encodeURIComponent(identityOf(HOLDFAST_SERVICE || service).toWellFormed());
+
 const mayActAs = (identity: string, service: string): boolean =>
-  [service, operatorIdentity].includes(identity) ||
-  (identity === 'gateway' && service === 'gateway-coordinator');
+  [service, identityOf(service), operatorIdentity].includes(identity);
 
 /** @internal Throws `permission_denied` if a request claims to come from another service than it does. */
 export function checkClaim(request: Request, service: string): void {

@@ -2,23 +2,30 @@ import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { onRequestHookHandler } from 'fastify';
 import { acceptedClusterKeys } from '../../../foundation/cluster-key/index.ts';
+import type { Host } from '../../../foundation/host/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 import { type AllowedCallers, callerCheck } from './callers.ts';
 import { refuseCrossSite } from './cross-site.ts';
 
+/** The part of a service's context that its guards need. */
+export interface GuardContext {
+  readonly env: Pick<ServiceEnvironment, 'clusterKey' | 'metricsToken'>;
+  readonly host: Pick<Host, 'serviceName'>;
+}
+
 /**
  * Guards internal endpoints, as a route's `onRequest` hook: `app.put('/internal', { onRequest: requireKey },
- * ...)`. Without a cluster key all requests pass except cross-origin browser requests. When services
- * authenticate each other with mTLS certificates, the caller must also be one of `callers`.
+ * ...)`. Without a cluster key all requests pass except cross-origin browser requests. The caller must also
+ * be one of `callers`.
  */
 export function clusterKeyGuard(
-  clusterKey: string | undefined,
+  { env: { clusterKey }, host }: GuardContext,
   callers?: AllowedCallers,
   list?: string,
 ): onRequestHookHandler {
   const hasKey = keyCheck(clusterKey);
-  const checkCaller = callerCheck(callers, list);
+  const checkCaller = callerCheck(host, callers, list);
   return function (request, reply, done) {
     try {
       if (!hasKey(request.headers)) {
@@ -42,11 +49,10 @@ export function hasMetricsToken(headers: IncomingHttpHeaders, token: string | un
 }
 
 /** Guards the metrics. A scraper sends the metrics token, or the cluster key, as `Authorization: Bearer`. */
-export function metricsScraperGuard({
-  clusterKey,
-  metricsToken,
-}: ServiceEnvironment): onRequestHookHandler {
-  const guard = clusterKeyGuard(clusterKey, [], 'the readers of its metrics: send HOLDFAST_METRICS_TOKEN');
+export function metricsScraperGuard(context: GuardContext): onRequestHookHandler {
+  const { metricsToken } = context.env;
+  const list = 'the readers of its metrics: send HOLDFAST_METRICS_TOKEN';
+  const guard = clusterKeyGuard(context, undefined, list);
   return function (request, reply, done) {
     const { headers } = request;
     if (hasMetricsToken(headers, metricsToken)) return done();

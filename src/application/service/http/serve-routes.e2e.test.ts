@@ -23,6 +23,7 @@ async function startSubject({ hasOwnProtocol = true } = {}) {
         resolve({ status: 204 });
       });
     });
+  const { promise: mayProceed, resolve: proceed } = Promise.withResolvers();
   const echo = async ({ url, params, body, headers }) => {
     if (params.name === 'bad') throw new HoldfastError('invalid_argument', 'a bad name');
     const key = headers['idempotency-key'];
@@ -31,12 +32,14 @@ async function startSubject({ hasOwnProtocol = true } = {}) {
 
   const subject = await startUnderTest(
     {
+      name: 'subject',
       errorBody: ({ message }) => ({ sorry: message }),
       async http(app, context) {
         app.addHook('onRequest', async () => void seen.httpRequests++);
         const routes = [
           { method: 'POST', path: '/echo/:name', callers: ['caller'], handle: echo },
           { method: 'POST', path: '/wait', handle: wait },
+          { method: 'POST', path: '/late', handle: (request) => mayProceed.then(() => wait(request)) },
           { method: 'POST', path: '/query', handle: async ({ query }) => ({ status: 200, body: query }) },
         ];
         await serveRoutes(app, context, routes);
@@ -52,12 +55,12 @@ async function startSubject({ hasOwnProtocol = true } = {}) {
     { env: { CLUSTER_KEY: clusterKey } },
   );
   onTestFinished(subject.stop);
-  return { ...subject, seen };
+  return { ...subject, seen, proceed };
 }
 
-function callerOf({ seen }, instance) {
+function callerOf({ seen }, instance, serviceName) {
   const calls = createCalls({
-    host,
+    host: { ...host, serviceName },
     discovery: fixedDiscovery({ subject: [instance] }),
     links: { clusterKey },
   });
@@ -84,7 +87,8 @@ function callerOf({ seen }, instance) {
   return { send, echo, usesLink };
 }
 
-const fixedCallerOf = (subject) => callerOf(subject, instanceAt('subject', subject.service.address));
+const fixedCallerOf = (subject) =>
+  callerOf(subject, instanceAt('subject', subject.service.address), 'caller');
 const outcomeOf = (response) => [response.status, response.headers['x-name'], response.json()];
 
 describe('a service with a protocol of its own', () => {
@@ -146,6 +150,7 @@ describe('a caller with a fixed address', () => {
 
     const impatient = send('/wait', '/wait', { signal: new AbortController().signal, timeoutMs: 100 });
     await expect(impatient).rejects.toMatchObject({ code: 'deadline_exceeded' });
+    await expect.poll(() => subject.seen).toMatchObject({ waiting: 2, left: 1 });
     expect(await usesLink()).toBe(true);
 
     patient.abort();
@@ -185,7 +190,7 @@ describe('a caller with a fixed address', () => {
     expect(garbage).toEqual([]);
   });
 
-  it('lets the handler notice when it gives up a write on a link, and then links again', async () => {
+  it('lets the handler notice when it gives up a write on a link, and keeps the link', async () => {
     const subject = await startSubject();
     const { send, usesLink } = fixedCallerOf(subject);
     await expect.poll(usesLink).toBe(true);
@@ -198,6 +203,38 @@ describe('a caller with a fixed address', () => {
 
     await expect(call).rejects.toThrow('gave up');
     await expect.poll(() => subject.seen).toMatchObject({ left: 1, httpRequests });
+    expect(await usesLink()).toBe(true);
+  });
+
+  it('lets a handler notice that asks only after its write was given up', async () => {
+    const subject = await startSubject();
+    const { send, usesLink } = fixedCallerOf(subject);
+    await expect.poll(usesLink).toBe(true);
+
+    const controller = new AbortController();
+    const call = send('/late', '/late', { signal: controller.signal });
+    controller.abort();
+    await expect(call).rejects.toThrow('gave up');
+    expect(await usesLink()).toBe(true);
+    subject.proceed();
+
+    await expect.poll(() => subject.seen).toMatchObject({ waiting: 1, left: 1 });
+  });
+
+  it('is refused by a list that does not name it, before and after its link is up', async () => {
+    const subject = await startSubject();
+    const { echo, send } = callerOf(subject, instanceAt('subject', subject.service.address), 'stranger');
+    expect((await echo()).status).toBe(403);
+
+    // Only a response over HTTP has a date.
+    await expect.poll(async () => (await send('/query', '/query')).headers.date).toBeUndefined();
+    const refused = await echo();
+    expect([refused.status, refused.headers.date]).toEqual([403, undefined]);
+  });
+
+  it.each(['subject', undefined])('needs no entry in a list if its name is %s', async (name) => {
+    const subject = await startSubject();
+    const { usesLink } = callerOf(subject, instanceAt('subject', subject.service.address), name);
     await expect.poll(usesLink).toBe(true);
   });
 });

@@ -16,7 +16,7 @@ export function acceptCallLinks(
 ): void {
   const accept = server.accept.bind(server);
   const protocolWith = (magic: Uint8Array): CustomProtocol =>
-    customProtocol({ magic, callers: everyService, accept, network: host.network, log });
+    customProtocol({ magic, callers: everyService, accept, host, log });
 
   server.needsPreface = listener.speaks(server.magic);
   if (!server.needsPreface) listener.speak(protocolWith(server.magic));

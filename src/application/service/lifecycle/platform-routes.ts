@@ -39,7 +39,7 @@ export function addPlatformRoutes(
   addFaultInjectionRoutes(app, host.faults, requireKey);
   addMessageStreamRoute(app, context);
   addEjectionRoutes(app, parts.setEjected, requireKey);
-  addReplacedAttemptRoute(app, intake.replaced, env.clusterKey);
+  addReplacedAttemptRoute(app, intake.replaced, context);
   addUpstreamStatusRoute(app, parts.allCalls, requireKey);
   app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () => effectiveSettingsOf(env, limits));
 }

@@ -275,8 +275,8 @@ export class ServiceRuntime implements ColocatedService {
       env: this.#env,
       config,
       meter: this.#telemetry.meter,
-      requireKey: clusterKeyGuard(this.#env.clusterKey),
-      requireCaller: (...services) => clusterKeyGuard(this.#env.clusterKey, services),
+      requireKey: clusterKeyGuard({ env: this.#env, host }),
+      requireCaller: (...services) => clusterKeyGuard({ env: this.#env, host }, services),
       allowed: this.#definition.allow,
       onDrain: (end) => this.#drainCallbacks.push(end),
       notificationRelay: colocation?.notificationRelay,
@@ -320,10 +320,10 @@ export class ServiceRuntime implements ColocatedService {
   }
 
   #acceptConnections(magic: Uint8Array, accept: SocketAcceptor): void {
-    const { network } = this.#options.host;
+    const { host } = this.#options;
     const callers = this.#definition.allow?.connections;
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
-    listener.speak(customProtocol({ magic, callers, accept, network, log: this.log }));
+    listener.speak(customProtocol({ magic, callers, accept, host, log: this.log }));
   }
 
   async #createListener(context: ServiceContext): Promise<PortListener> {

@@ -1,5 +1,5 @@
 import { outsideRequestContext } from '../../../network/calls/serving/index.ts';
-import { checkServiceIdentity } from '../access/callers.ts';
+import { callerNameOf, checkServiceIdentity } from '../access/callers.ts';
 import type { Colocation } from '../colocation.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { serviceLogger } from '../logger.ts';
@@ -40,7 +40,8 @@ async function start(
   checkServiceIdentity(definition);
 
   const log = options.log ?? serviceLogger(definition, options.host, env);
-  const service = new ServiceRuntime(definition, options, env, log);
+  const host = { ...options.host, serviceName: callerNameOf(definition.name, options.env) };
+  const service = new ServiceRuntime(definition, { ...options, host }, env, log);
   await service.start(config);
   return service;
 }

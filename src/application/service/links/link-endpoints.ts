@@ -1,10 +1,11 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
-import type { Address, Connection, ConnectionHandlers } from '../../../foundation/host/index.ts';
+import type { Address, Connection, ConnectionHandlers, Host } from '../../../foundation/host/index.ts';
 import { inProcessPeerOf, withInProcessPeer } from '../../../foundation/local-sockets/index.ts';
 import {
   authorityOf,
+  callerHeader,
   envelopeType,
   ignore,
   readAddress,
@@ -35,7 +36,7 @@ import type { Endpoint, EndpointRequest } from '../requests/endpoints.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
 import { GatewayLinkRequestServer, refuseForwardedRequest } from './forwarded-requests.ts';
 import { LinkDrainBarrier } from './link-delivery.ts';
-import { abandonWatchedCalls, ServedLinkCall } from './served-call.ts';
+import { ServedLinkCall } from './served-call.ts';
 
 export interface LinkRpcServerOptions extends ProtocolServerContext {
   readonly clusterKey: string | undefined;
@@ -48,7 +49,7 @@ interface LinkEndpoint extends Endpoint {
 }
 
 interface LinkRequest extends EndpointRequest {
-  onLinkDown?: (listener: () => void) => void;
+  onAbandoned?: (listener: () => void) => void;
 }
 
 const empty = {};
@@ -96,7 +97,7 @@ export class LinkRpcServer {
       if (needsHttp) continue;
 
       const parts = { segments: path.split('/'), hasParameters: path.includes(':') };
-      this.#routes.set(`${method} ${path}`, { ...guarded(endpoint), ...parts });
+      this.#routes.set(`${method} ${path}`, { ...guarded(endpoint, this.#options.host), ...parts });
     }
   }
 
@@ -129,7 +130,7 @@ export class LinkRpcServer {
     };
     const listener = {
       up: ignore,
-      down: abandonWatchedCalls,
+      down: ignore,
       message: ignore,
       request,
       stream: this.#acceptStream,
@@ -192,6 +193,8 @@ export class LinkRpcServer {
     const isComplete = lines.length === 8 || lines.length === 9;
     const request = endpoint && isComplete ? this.#parse(endpoint, lines, socket) : undefined;
     if (endpoint === undefined || request === undefined) return false;
+    const caller = link.peer?.service;
+    if (caller !== undefined) request.headers[callerHeader] = caller;
 
     const headers = {
       [timeoutHeader]: timeoutMs,
@@ -206,8 +209,12 @@ export class LinkRpcServer {
     const call = new ServedLinkCall({ link, reply, served, state, delivery: this.#delivery });
     // A handler that never ends must not count as in flight forever.
     call.endAfter(host.clock, (Number(timeoutMs) || 0) + limits.abandonedKeptMs);
-    if (endpoint.isUntyped) request.onLinkDown = (listener) => call.onLinkDown(listener);
+    // V8 allocates a function literal that is assigned to a property in the old generation, from where it
+    // would keep the whole call alive until the next full collection.
+    if (endpoint.isUntyped) request.onAbandoned = call.onAbandoned.bind(call);
     call.serve(endpoint, request);
+    // The cancellation of a write may arrive before its handler asks for it.
+    if (endpoint.isUntyped && endpoint.method !== 'GET') call.watch();
     return true;
   }
 
@@ -243,10 +250,10 @@ export class LinkRpcServer {
 }
 
 /** Adds the authorization check for the calling service, which over HTTP is part of the route's guard. */
-function guarded(endpoint: Endpoint): Endpoint {
+function guarded(endpoint: Endpoint, host: Host): Endpoint {
   const { isInternal, callers } = endpoint;
   if (!isInternal) return endpoint;
-  const checkCaller = callerCheck(callers?.names, callers?.option);
+  const checkCaller = callerCheck(host, callers?.names, callers?.option);
   const handle: Endpoint['handle'] = (request) => {
     checkCaller(request);
     return endpoint.handle(request);

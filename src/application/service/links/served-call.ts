@@ -18,26 +18,19 @@ interface ServedLinkCallParts {
   readonly delivery: LinkDrainBarrier;
 }
 
-/** For each link, the calls in flight whose handlers want to know if it goes down. */
-const watchedCalls = new WeakMap<Link, Set<ServedLinkCall>>();
-
-export function abandonWatchedCalls(link: Link): void {
-  for (const call of watchedCalls.get(link) ?? []) call.abandon();
-}
+const cancelledStatus = 499;
 
 /** One call on a link, from its admission to its end. Invariant: it ends exactly once. */
 export class ServedLinkCall {
   readonly #parts: ServedLinkCallParts;
-  /** The connection on which the call arrived. A link outlives its connections. */
-  readonly #peer: Link['peer'];
   #timer: Timer | undefined;
   #handled: Promise<void> | undefined;
   #listeners: (() => void)[] | undefined;
   #hasEnded = false;
+  #isAbandoned = false;
 
   constructor(parts: ServedLinkCallParts) {
     this.#parts = parts;
-    this.#peer = parts.link.peer;
   }
 
   /** Responds 504 unless the call has ended by then. */
@@ -49,22 +42,27 @@ export class ServedLinkCall {
     this.#handled = this.#parts.served.serve(endpoint, request, (response) => this.#respond(response));
   }
 
-  onLinkDown(listener: () => void): void {
-    const { link } = this.#parts;
-    if (link.peer !== this.#peer) {
-      listener();
-      return;
-    }
-    if (this.#hasEnded) return;
-
-    this.#listeners = [...(this.#listeners ?? []), listener];
-    watchedCalls.set(link, (watchedCalls.get(link) ?? new Set<ServedLinkCall>()).add(this));
+  /** From now on, the call ends if its caller cancels it or its link goes down. */
+  watch(): void {
+    if (this.#listeners !== undefined) return;
+    this.#listeners = [];
+    this.#parts.reply.onAbandoned?.(() => this.#abandon());
   }
 
-  /** Ends the call without a response, because its link has gone down. */
-  abandon(): void {
+  onAbandoned(listener: () => void): void {
+    this.watch();
+    if (this.#isAbandoned) listener();
+    else this.#listeners?.push(listener);
+  }
+
+  #abandon(): void {
+    const { reply, served } = this.#parts;
+    this.#isAbandoned = true;
     this.#end();
-    this.#parts.served.abandon(this.#handled);
+
+    // No handler's response follows, so this one frees the request at the caller.
+    reply.answer(encodeLinkResponse(cancelledStatus, ''));
+    served.abandon(this.#handled);
     for (const listener of this.#listeners ?? []) listener();
   }
 
@@ -83,7 +81,6 @@ export class ServedLinkCall {
   #end(): void {
     this.#hasEnded = true;
     this.#timer?.cancel();
-    if (this.#listeners !== undefined) watchedCalls.get(this.#parts.link)?.delete(this);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Connection, ConnectionHandlers, Network } from '../../../foundation/host/index.ts';
-import { assert, describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import type { Connection, ConnectionHandlers, Host } from '../../../foundation/host/index.ts';
+import { assert, callerHeader, describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { callerOf } from '../../../foundation/tls/index.ts';
 import { type AllowedCallers, callerCheck } from '../access/callers.ts';
@@ -24,30 +24,45 @@ export type SocketAcceptor = (
   ...args: [...Parameters<IdentifiedConnectionAcceptor>, socket: Socket]
 ) => ConnectionHandlers;
 
-/** Hands the connections of the listed services to `accept`, and closes the others. */
+/**
+ * Hands the connections of the listed services to `accept`, and closes the others. Without a certificate, a
+ * peer is known only once it has given its name, which it does in the handshake of a link.
+ */
 export function customProtocol(options: {
   readonly magic: Uint8Array;
   readonly callers: AllowedCallers | undefined;
   readonly accept: SocketAcceptor;
-  readonly network: Network;
+  readonly host: Host;
   readonly log: Logger;
 }): CustomProtocol {
-  const { magic, callers, accept, network, log } = options;
+  const { magic, callers, accept, host, log } = options;
+  const { network } = host;
   assert(network.adopt !== undefined, 'the host has sockets');
-  const checkCaller = callerCheck(callers, 'allow.connections');
-  /** A refused peer keeps reconnecting, so each peer's refusal is logged only once. */
-  const refused = new Set<string | undefined>();
-  const take = (socket: Socket): void => {
-    const caller = callerOf({ socket });
+  const checkCaller = callerCheck(host, callers, 'allow.connections');
+  /** A refused peer keeps reconnecting, so each refusal is logged only once. */
+  const refusals = new Set<string>();
+
+  const refusalOf = (socket: Socket, service?: string): string | undefined => {
     try {
-      checkCaller({ socket });
+      checkCaller({ socket, headers: { [callerHeader]: service } });
+      return undefined;
     } catch (error) {
-      if (!refused.has(caller)) log.warn({ error: describeError(error) });
-      refused.add(caller);
+      const refusal = describeError(error);
+      if (!refusals.has(refusal)) log.warn({ error: refusal });
+      refusals.add(refusal);
+      return refusal;
+    }
+  };
+
+  const take = (socket: Socket): void => {
+    if (refusalOf(socket) !== undefined) {
       socket.destroy();
       return;
     }
-    network.adopt?.(socket, (connection) => accept(connection, caller, socket));
+    network.adopt?.(socket, (connection) => {
+      connection.checkService = (service) => refusalOf(socket, service);
+      return accept(connection, callerOf({ socket }), socket);
+    });
   };
   return { magic, take };
 }

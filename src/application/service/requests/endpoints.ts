@@ -3,8 +3,7 @@ import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { AllowedCallers } from '../access/callers.ts';
-import { clusterKeyGuard } from '../access/key.ts';
-import type { ServiceEnvironment } from '../settings/environment.ts';
+import { clusterKeyGuard, type GuardContext } from '../access/key.ts';
 
 /** @internal */
 export interface EndpointRequest {
@@ -17,8 +16,8 @@ export interface EndpointRequest {
   readonly socket?:
     | { readonly [Name in 'remoteAddress' | 'localAddress' | 'localPort']?: Socket[Name] | undefined }
     | undefined;
-  /** Set on a link, for an endpoint with `isUntyped`. Calls back if the link goes down too early. */
-  readonly onLinkDown?: (listener: () => void) => void;
+  /** Set on a link, for an endpoint with `isUntyped`. Calls back if the caller has gone or given up. */
+  readonly onAbandoned?: (listener: () => void) => void;
   /** Set for an endpoint with `needsHttp`. */
   readonly http?: {
     /** The body as it was sent, and the service's limit for it, which is not enforced here. */
@@ -49,10 +48,7 @@ export interface Endpoint {
   readonly path: string;
   /** Whether it requires the cluster key. */
   readonly isInternal: boolean;
-  /**
-   * The services that may call an internal endpoint, and the name of the option that lists them. It applies
-   * when services authenticate each other with mTLS certificates.
-   */
+  /** The services that may call an internal endpoint, and the name of the option that lists them. */
   readonly callers?: { readonly names: AllowedCallers | undefined; readonly option: string } | undefined;
   /**
    * Whether the endpoint uses the request's `http` or the response's `content`, which the binary link
@@ -73,7 +69,7 @@ export interface Endpoint {
 export function addEndpoints(
   app: FastifyInstance,
   endpoints: readonly Endpoint[],
-  { env }: { readonly env: Pick<ServiceEnvironment, 'clusterKey'> },
+  context: GuardContext,
 ): void {
   for (const {
     method,
@@ -88,7 +84,7 @@ export function addEndpoints(
     const route = {
       method,
       url: path,
-      onRequest: isInternal ? [clusterKeyGuard(env.clusterKey, callers?.names, callers?.option)] : [],
+      onRequest: isInternal ? [clusterKeyGuard(context, callers?.names, callers?.option)] : [],
       async handler(request: FastifyRequest, reply: FastifyReply) {
         const given = needsHttp ? withHttp(request, reply) : (request as EndpointRequest);
         const { status, headers, body, content } = await handle(given);

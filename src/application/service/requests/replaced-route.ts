@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { type ReplacedAttempts, replacedAttemptsPath } from '../../../network/calls/serving/index.ts';
 import { everyService } from '../access/callers.ts';
-import { clusterKeyGuard } from '../access/key.ts';
+import { clusterKeyGuard, type GuardContext } from '../access/key.ts';
 
 /**
  * Adds the route through which a caller reports that it has replaced an attempt with a retry. The replaced
@@ -10,10 +10,10 @@ import { clusterKeyGuard } from '../access/key.ts';
 export function addReplacedAttemptRoute(
   app: FastifyInstance,
   replaced: ReplacedAttempts,
-  clusterKey: string | undefined,
+  context: GuardContext,
 ): void {
   const path = `${replacedAttemptsPath}/:spanId(^[0-9a-f]{16}$)`;
-  const onRequest = clusterKeyGuard(clusterKey, everyService);
+  const onRequest = clusterKeyGuard(context, everyService);
 
   app.put<{ Params: { spanId: string } }>(path, { onRequest }, (request, reply) => {
     replaced.add(request.params.spanId);

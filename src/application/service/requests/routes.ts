@@ -10,10 +10,12 @@ export interface JsonRouteRequest {
   readonly url: string;
   readonly params: Readonly<Record<string, string>>;
   readonly query: Readonly<Record<string, string | readonly string[]>>;
-  /** Over a link, these are only the cluster key and `idempotency-key`. */
+  /** Over a link, these are only the cluster key, the caller's name and `idempotency-key`. */
   readonly headers: IncomingHttpHeaders;
   readonly body: unknown;
-  /** Calls back if the caller's connection closes. It may also call back after the response. */
+  /**
+   * Calls back if the caller gives up, or its connection closes. It may also call back after the response.
+   */
   onClose(listener: () => void): void;
 }
 
@@ -40,7 +42,7 @@ export function linkEndpointOf(route: JsonRoute): Endpoint {
   return {
     ...accessOf(route),
     isUntyped: true,
-    handle: (request) => route.handle(routeRequestOf(request, must(request.onLinkDown, 'a link'))),
+    handle: (request) => route.handle(routeRequestOf(request, must(request.onAbandoned, 'a link'))),
   };
 }
 

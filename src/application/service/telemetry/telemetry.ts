@@ -104,7 +104,7 @@ export class ServiceTelemetry {
   /** GET `/metrics`, in the format of Prometheus. */
   addRoute(app: FastifyInstance): void {
     if (this.requests === undefined) return;
-    app.get(metricsPath, { onRequest: metricsScraperGuard(this.#options.env) }, async (_, reply) => {
+    app.get(metricsPath, { onRequest: metricsScraperGuard(this.#options) }, async (_, reply) => {
       const own = await this.meter.collectAll();
       const metrics = (await this.#options.colocation?.front?.withOthers(own)) ?? own;
       return reply.type(prometheusType).send(prometheusText(metrics, this.#resource));

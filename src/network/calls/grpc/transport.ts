@@ -11,7 +11,7 @@ import {
 } from '@bufbuild/protobuf';
 import { MethodOptions_IdempotencyLevel as Idempotency } from '@bufbuild/protobuf/wkt';
 import type { StreamResponse, Transport, UnaryResponse } from '@connectrpc/connect';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { callerHeader, HoldfastError } from '../../../foundation/std/index.ts';
 import {
   acceptedEncodings,
   type Compression,
@@ -202,13 +202,14 @@ function travellingHeaders(
 ): (target: Target) => readonly string[] {
   const own = header === undefined ? [] : [...new Headers(header)].flat();
   return (target) => {
-    const { traceparent = '', tracestate } = caller.travelling(context, target);
+    const { traceparent = '', tracestate, [callerHeader]: name } = caller.travelling(context, target);
     const headers: Record<string, string> = {
       'grpc-timeout': formatTimeout(target.remainingMs),
       'grpc-accept-encoding': acceptedEncodings,
       traceparent,
     };
     if (preferences.compression !== undefined) headers['grpc-encoding'] = preferences.compression;
+    if (name !== undefined) headers[callerHeader] = name;
     if (target.addressee !== undefined) headers[addresseeHeader] = target.addressee;
     const previous = target.attempt + context.inheritedAttempt - 2;
     if (previous > 0) headers[previousAttemptsHeader] = String(previous);

@@ -15,7 +15,6 @@ import {
   linkIdempotencyKeyPattern,
   linkMessageKinds,
   linkRequestBytesMax,
-  linkResettingCallMsMin,
   linkResponseTooLargeStatus,
 } from './wire.ts';
 
@@ -26,8 +25,8 @@ export interface LinkRequestOptions {
   /** The user on whose behalf the call is made, encoded as in its header. */
   readonly user?: string | undefined;
   readonly idempotencyKey?: string | undefined;
-  /** Whether giving up the call resets the link, which is the only way in which its handler can notice. */
-  readonly resetsOnAbort?: boolean | undefined;
+  /** Whether the handler must notice when the call is given up, as it does over HTTP. */
+  readonly cancelsOnAbort?: boolean | undefined;
 }
 
 /** A call that may use a link. Each attempt uses the instance's link if that is up, and HTTP otherwise. */
@@ -76,6 +75,7 @@ class LinkAttempt implements Sending {
   readonly #exchange: LinkExchange;
   /** Set while the request is in flight on a link. */
   #connection: CallLinkConnection | undefined;
+  #requestId: number | undefined;
   #isAborted = false;
 
   constructor(exchange: LinkExchange, target: Target) {
@@ -87,9 +87,8 @@ class LinkAttempt implements Sending {
     // A call whose idempotency key is not a valid header value goes over HTTP, which reports the error.
     const key = terms.idempotencyKey;
     const isKeyValid = key === undefined || linkIdempotencyKeyPattern.test(key);
-    const isLikelyToReset = terms.resetsOnAbort === true && target.remainingMs < linkResettingCallMsMin;
-    const usesLink = isSmall && isKeyValid && !isLikelyToReset;
-    const connection = usesLink ? connections.acquire(target.instance) : undefined;
+    const usesLink = isSmall && isKeyValid;
+    const connection = usesLink ? connections.acquire(target.instance, terms.cancelsOnAbort) : undefined;
     if (connection === undefined) {
       this.overHttp = http.send(target);
       return;
@@ -104,7 +103,7 @@ class LinkAttempt implements Sending {
     this.#connection = connection;
     // The link request has no timeout, because the call has its own deadline. The link's pending-request
     // entry is freed by the response, or when the link goes down.
-    connection.link.request(
+    this.#requestId = connection.link.request(
       linkMessageKinds.call,
       Buffer.from(text),
       Number.POSITIVE_INFINITY,
@@ -119,7 +118,8 @@ class LinkAttempt implements Sending {
   abort(): void {
     this.#isAborted = true;
     this.overHttp?.abort();
-    if (this.#exchange.terms.resetsOnAbort) this.#connection?.link.reset?.();
+    if (this.#exchange.terms.cancelsOnAbort && this.#requestId !== undefined)
+      this.#connection?.link.cancel?.(this.#requestId);
   }
 
   #settle(outcome: RequestOutcome): void {

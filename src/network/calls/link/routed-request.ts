@@ -21,7 +21,7 @@ export function linkOptionsOfRoutedRequest(options: RequestOptions): LinkRequest
   return {
     route: `${method} ${route}`,
     idempotencyKey: headers[idempotencyKeyHeader],
-    resetsOnAbort: signal !== undefined && method !== 'GET',
+    cancelsOnAbort: signal !== undefined && method !== 'GET',
   };
 }
 

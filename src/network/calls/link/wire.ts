@@ -57,12 +57,6 @@ export type LinkRequestFields = [
 /** A larger request uses HTTP, so that it does not delay the calls behind it. */
 export const linkRequestBytesMax = 64 * 1024;
 
-/**
- * A call that resets its link when it is given up uses HTTP if it has less time than this. It may well time
- * out at a healthy instance, and would break every other call on the link.
- */
-export const linkResettingCallMsMin = 1_000;
-
 /** A longer key uses HTTP, so that both transports refuse the same keys as too large. */
 export const linkIdempotencyKeyPattern = /^[!-~]{1,1024}$/;
 

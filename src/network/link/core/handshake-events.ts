@@ -29,6 +29,8 @@ export interface PeerIdentity {
   readonly address: string;
   readonly session: string;
   readonly hello: Uint8Array;
+  /** @internal The service that the peer says it is. */
+  readonly service?: string | undefined;
   readonly version: number;
   /** Whether the peer has proved that it knows the cluster key. */
   readonly proved: boolean;

@@ -24,6 +24,8 @@ export interface LinkHandshakeOptions {
   readonly mac?: ((bytes: Uint8Array) => Uint8Array[]) | undefined;
   /** Returns why a peer with this application data is refused, if it is. */
   readonly checkHello?: ((payload: Uint8Array) => string | undefined) | undefined;
+  /** Returns why a peer that says it is this service is refused, if it is. */
+  readonly checkService?: ((service: string) => string | undefined) | undefined;
   /** Returns the number of the last connection that this peer chose as the link (see contest.ts). */
   readonly seen: (address: string, session: string) => number;
 }
@@ -105,10 +107,10 @@ export class LinkHandshake implements Core<LinkHandshakeEvent, LinkHandshakeEffe
       this.#refuse(fault.reason, fault.why);
       return;
     }
-    const { address, session, streamWindowBytes } = hello;
+    const { address, session, service, streamWindowBytes } = hello;
     const proved = this.#options.mac !== undefined;
     this.#peerBytes = payload;
-    this.#peer = { address, session, hello: hello.payload, version, proved, streamWindowBytes };
+    this.#peer = { address, session, service, hello: hello.payload, version, proved, streamWindowBytes };
     this.#phase = 'proof';
     this.#effects.push({ type: 'introduced', address, session });
     if (this.#options.role === 'dialler') return;
@@ -170,7 +172,8 @@ export class LinkHandshake implements Core<LinkHandshakeEvent, LinkHandshakeEffe
       this.#refuse('key-wrong', why);
       return;
     }
-    const objection = this.#options.checkHello?.(peer.hello);
+    const { checkHello, checkService } = this.#options;
+    const objection = (peer.service && checkService?.(peer.service)) ?? checkHello?.(peer.hello);
     if (objection !== undefined) {
       this.#refuse('unrelated', objection);
       return;

@@ -34,8 +34,8 @@ export class MisbehavingPeer {
     this.#handshake = new LinkHandshake({
       role: 'dialler',
       own: {
-        versionMin: 1,
-        versionMax: 1,
+        versionMin: 2,
+        versionMax: 2,
         keyed: false,
         nonce: host.random.bytes(nonceBytes),
         streamWindowBytes: 1000,
