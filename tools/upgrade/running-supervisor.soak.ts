@@ -55,11 +55,9 @@ async function upgradeBeneath(commit, flags) {
   return { checkout, rows, isServed };
 }
 
-describe.each([
-  ['0.7.0', '4bb03e04'],
-  ['0.8.0', '30100ca4'],
-  ['0.9.0', 'a052cae3'],
-])('the supervisor of %s', (_, commit) => {
+describe('the supervisor of 0.10.0', () => {
+  const commit = 'e7d612d7';
+
   it('restarts every process on this release', async () => {
     const { checkout, rows, isServed } = await upgradeBeneath(commit, []);
     const before = await rows();

@@ -1,4 +1,4 @@
-import { breakages, builtInBugs } from '../../foundation/host/index.ts';
+import { builtInBugs } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { requireProject } from '../project.ts';
@@ -15,7 +15,7 @@ export const runUpCommand: CliCommandHandler = async (invocation) => {
   const { topology } = project;
   const { break: broken, watch, engines, inspect, verbose, lab } = options;
   const bugs = [...builtInBugs, ...topology.systems.flatMap(({ drill }) => drill?.bugs ?? [])];
-  if (broken !== undefined && ![...bugs, ...breakages].includes(broken))
+  if (broken !== undefined && !bugs.includes(broken))
     throw new UsageError(`--break must be one of ${bugs.join(', ')}, not "${broken}".`);
   if (topology.processes.every(({ role }) => role !== 'service'))
     throw commandError(`${config} has no services: add a service, or a system to its list of systems.`);

@@ -9,15 +9,5 @@
  */
 export const builtInBugs = ['lost-write', 'stale-read', 'double-write'] as const;
 
-/**
- * Names that `holdfast up --break` accepts for every system. The platform does nothing for `double-message`.
- * @deprecated Declare a system's bugs in `drill.bugs`.
- */
-export const breakages = ['lost-write', 'stale-read', 'double-order', 'double-message'] as const;
-
 /** The name of a deliberate bug: a built-in one, or one that a system supplies. */
 export type Breakage = string;
-
-/** @internal Resolves the deprecated name of `double-write`. */
-export const canonicalBreakage = (name: string): Breakage =>
-  name === 'double-order' ? 'double-write' : name;

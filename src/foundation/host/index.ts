@@ -1,4 +1,4 @@
-export { type Breakage, breakages, builtInBugs, canonicalBreakage } from './breakage.ts';
+export { type Breakage, builtInBugs } from './breakage.ts';
 export { after, alignedPeriodMs, type Clock, type Timer } from './clock.ts';
 export type { Disk, DiskFailure, DiskFile, DiskLock, DiskOutcome, Done, OpenOptions } from './disk.ts';
 export { type Disturbance, type Fault, Faults } from './faults.ts';

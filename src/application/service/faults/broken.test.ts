@@ -49,8 +49,8 @@ it('lost-write acknowledges some writes without executing them', async () => {
   expect(new Set(numbers).size).toBe(57);
 });
 
-it.each(['double-write', 'double-order'])('%s executes some requests twice', async (name) => {
-  await start(name);
+it('double-write executes some requests twice', async () => {
+  await start('double-write');
   await post(60);
   expect(written.length).toBeGreaterThanOrEqual(62);
   expect(written.filter((each) => each === 19)).toHaveLength(2);

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { type Breakage, type builtInBugs, canonicalBreakage } from '../../../foundation/host/index.ts';
+import type { Breakage, builtInBugs } from '../../../foundation/host/index.ts';
 import { keyHeader } from '../../../foundation/std/index.ts';
 
 /**
@@ -29,10 +29,9 @@ export function injectDeliberateServiceBug(
   name: Breakage,
   ownAddress: () => string,
 ): void {
-  const how = canonicalBreakage(name);
-  const bug = bugs[how];
+  const bug = bugs[name];
   if (bug === undefined) return;
-  const isWrite = how !== 'stale-read';
+  const isWrite = name !== 'stale-read';
   /**
    * The recorded responses that the bugs replay: the first response to each read, or the last response to
    * each kind of write.
@@ -46,7 +45,7 @@ export function injectDeliberateServiceBug(
 
   app.addHook('preHandler', async (request, reply) => {
     if (!isAffected(request) || ++count % bug.every !== 0) return undefined;
-    if (how === 'double-write') {
+    if (name === 'double-write') {
       const { method, url, body } = request;
       await fetch(`${ownAddress()}${url}`, { method, body: JSON.stringify(body) });
       return undefined;

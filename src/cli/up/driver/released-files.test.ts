@@ -6,7 +6,6 @@ import { expect, it } from 'vitest';
 it.each([
   'src/cli/bin.mjs',
   'src/cli/preload.mjs',
-  'src/cli/resolve.mjs',
   'src/cli/up/inspect/preload.ts',
   'src/cli/up/linking/report-link-error.ts',
   'src/cli/up/watch/link.ts',
