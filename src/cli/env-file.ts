@@ -5,20 +5,47 @@ import { parseEnvFile } from '../foundation/std/index.ts';
 import { commandError } from './invocation.ts';
 import { displayPath } from './workspace.ts';
 
+/** New values of variables. Undefined removes a variable. */
+export type VariableChanges = Readonly<Record<string, string | undefined>>;
+
+/** What this process has taken from `.env`, as opposed to the shell. */
+const loadedVariables = new Map<string, string>();
+
 /** Adds the variables of the `.env` beside the config to the environment. Those already set are kept. */
 export function loadEnvFile(configFile: string | undefined, folder: string): void {
   if (configFile === undefined) return;
+  const variables = readEnvFile(configFile, folder);
+  if (variables === undefined) return;
+
+  for (const [name, value] of Object.entries(variables)) {
+    if (process.env[name] !== undefined) continue;
+    process.env[name] = value;
+    loadedVariables.set(name, value);
+  }
+  loadClusterKeyFromFile(process.env, dirname(configFile));
+}
+
+/** Returns how `.env` differs from what `loadEnvFile` has read. The shell's variables are left out. */
+export function envFileChanges(configFile: string): VariableChanges {
+  const variables = readEnvFile(configFile, dirname(configFile)) ?? {};
+  const added = Object.keys(variables).filter((name) => process.env[name] === undefined);
+  const changed = [...loadedVariables.keys()].filter(
+    (name) => variables[name] !== loadedVariables.get(name),
+  );
+  return Object.fromEntries([...added, ...changed].map((name) => [name, variables[name]]));
+}
+
+function readEnvFile(configFile: string, folder: string): Record<string, string> | undefined {
   const file = join(dirname(configFile), '.env');
   // A folder named `.env` is ignored. It is usually a Python virtual environment.
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return;
+  if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return undefined;
+
   const warn = (text: string): void => void process.stderr.write(`${displayPath(file, folder)}: ${text}\n`);
   try {
-    for (const [name, value] of Object.entries(parseEnvFile(readFileSync(file), warn)))
-      process.env[name] ??= value;
+    return parseEnvFile(readFileSync(file), warn);
   } catch (error) {
     throw commandError(`${displayPath(file, folder)}: ${(error as Error).message}`);
   }
-  loadClusterKeyFromFile(process.env, dirname(configFile));
 }
 
 /** Sets `CLUSTER_KEY` from `CLUSTER_KEY_FILE`, whose path it makes absolute for child processes. */

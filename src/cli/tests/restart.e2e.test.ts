@@ -41,7 +41,8 @@ describe('a running project', () => {
 
   it("takes the current routes at an operator's restart of the gateway, and at no other start", async () => {
     folder.write('notes.ts', notes('first', 'second'));
-    await folder.output('restart', 'notes');
+    await folder.output('stop', 'notes');
+    await folder.output('start', 'notes');
 
     await folder.output('kill', 'gateway');
     await expect.poll(() => statusOf('/first').catch(() => 0)).toBe(204);
@@ -60,18 +61,18 @@ describe('a running project', () => {
     expect(await statusOf('/second')).toBe(204);
   });
 
-  it('restarts the gateway with its routes, and warns, if the config does not load', async () => {
+  it('restarts the gateway with its routes, and fails, if the config does not load', async () => {
     folder.write('holdfast.config.ts', 'export default {');
     onTestFinished(() => void folder.write('holdfast.config.ts', withGateway));
 
     const { code, out, err } = await folder.run('restart', 'gateway');
 
-    expect([code, out]).toEqual([0, expect.stringContaining('gateway runs again')]);
+    expect([code, out]).toEqual([1, expect.stringContaining('gateway runs again')]);
     expect(err).toMatch(/The gateway keeps its routes, because .*\n.*holdfast\.config\.ts:1/);
     expect(await statusOf('/first')).toBe(204);
   });
 
-  it("restarts the gateway with its routes, and warns, if a new route's module is missing", async () => {
+  it("restarts the gateway with its routes, and fails, if a new route's module is missing", async () => {
     const routes = "routes: [{ path: '/buy', methods: ['POST'], transaction: './buy.ts' }], collector:";
     folder.write('holdfast.config.ts', withGateway.replace('collector:', routes));
     onTestFinished(() => void folder.write('holdfast.config.ts', withGateway));
@@ -79,7 +80,7 @@ describe('a running project', () => {
     const { code, err } = await folder.run('restart', 'gateway');
 
     expect(err).toMatch(/The gateway keeps its routes, because .*\n.*buy\.ts does not exist\./);
-    expect([code, await statusOf('/first')]).toEqual([0, 204]);
+    expect([code, await statusOf('/first')]).toEqual([1, 204]);
   });
 
   it("says that a service's main file is missing", async () => {
@@ -96,8 +97,9 @@ describe('a running project', () => {
     folder.write('holdfast.config.ts', config('{ port: 0 }', "more: { module: './notes.ts' }"));
     onTestFinished(() => void folder.write('holdfast.config.ts', withGateway));
 
-    const { err } = await folder.run('restart', 'gateway');
+    const { code, err } = await folder.run('restart', 'notes');
     expect(err).toContain('The processes of the config have changed: restart holdfast up');
+    expect(code).toBe(1);
   });
 
   it.each([
@@ -113,6 +115,82 @@ describe('a running project', () => {
 
     const { code, err } = await folder.run('restart', 'notes');
     expect([code, err]).toEqual([1, expect.stringContaining(`could not start again. ${place}`)]);
+  });
+});
+
+describe('two services with two instances', () => {
+  const service = (name, path) => `
+    import { defineApi, implement } from '${api}';
+    export const Api = defineApi('${name}', { show: { http: 'GET /${path}' } });
+    export default implement(Api, { handlers: { show() {} }, http(app) {
+      app.get('/variables', () => [process.env.PASSWORD, process.env.GONE, process.env.FROM_SHELL].join());
+    } });`;
+  const both = `
+    import { Api as One } from './one.ts';
+    import { Api as Two } from './two.ts';
+    export default {
+      services: {
+        one: { module: './one.ts', api: One, instances: 2 },
+        two: { module: './two.ts', api: Two },
+      },
+      registry: { port: 0 }, gateway: { port: 0 }, collector: false, console: false,
+    };`;
+  let folder: TestFolder;
+  const get = async (instance, path) =>
+    fetch(`http://127.0.0.1:${(await folder.row(instance)).port}${path}`);
+  const statusOf = async (path) => (await get('gateway', path)).status;
+  const variablesOf = async (instance) => (await get(instance, '/variables')).text();
+
+  beforeAll(async () => {
+    folder = new TestFolder(both);
+    folder.write('package.json', { type: 'module' });
+    folder.write('one.ts', service('one', 'a'));
+    folder.write('two.ts', service('two', 'b'));
+    folder.write('.env', 'PASSWORD=leaked\nGONE=here\nFROM_SHELL=file\n');
+    await folder.up([], { FROM_SHELL: 'shell' });
+  });
+  afterAll(() => folder.close());
+
+  it('gives the restarted process the new .env, also after a crash, and no other process', async () => {
+    folder.write('.env', 'PASSWORD=fresh\nFROM_SHELL=changed\n');
+    await folder.output('restart', 'one-1');
+    expect(await variablesOf('one-1')).toBe('fresh,,shell');
+
+    folder.write('.env', 'PASSWORD=later\n');
+    await folder.output('kill', 'one');
+    await expect.poll(() => variablesOf('one-1').catch(String)).toBe('fresh,,shell');
+    await expect.poll(() => variablesOf('one-2').catch(String)).toBe('leaked,here,shell');
+  });
+
+  it('fails for a new cluster key, and goes on with the former one', async () => {
+    folder.write('.env', `CLUSTER_KEY=${'k'.repeat(43)}\n`);
+    onTestFinished(() => void folder.write('.env', ''));
+
+    const { code, err } = await folder.run('restart', 'two');
+    expect([code, err]).toEqual([1, expect.stringContaining('CLUSTER_KEY has changed in .env')]);
+    await expect.poll(() => statusOf('/b')).toBe(204);
+  });
+
+  it("takes a service's routes when all its instances have restarted, and no other's", async () => {
+    folder.write('one.ts', service('one', 'a2'));
+    folder.write('two.ts', service('two', 'b2'));
+
+    await folder.output('restart', 'one-1');
+    expect(await statusOf('/a2')).toBe(404);
+
+    await folder.output('restart', 'one-2');
+    const statuses = await Promise.all(['/a', '/a2', '/b', '/b2'].map(statusOf));
+    expect(statuses).toEqual([404, 204, 204, 404]);
+  });
+
+  it("fails if a new route still belongs to another service's former code", async () => {
+    folder.write('one.ts', service('one', 'b'));
+
+    const { code, err } = await folder.run('restart', 'one');
+    expect([code, err]).toEqual([1, expect.stringContaining('has not taken the new routes of one')]);
+
+    await folder.output('restart', 'one', 'two');
+    expect(await Promise.all(['/b', '/b2'].map(statusOf))).toEqual([204, 204]);
   });
 });
 

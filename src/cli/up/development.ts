@@ -38,8 +38,7 @@ export async function prepareDevelopmentMode(
     inspection,
     routes,
     launch(spec, settings, say) {
-      const gateway = routes?.get(spec) ?? settings.gateway;
-      const child = launchProcess(spec, { ...settings, gateway }, [
+      const child = launchProcess(spec, settings, [
         { variables: runsSources ? { HOLDFAST_BUILD: 'off' } : {} },
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},

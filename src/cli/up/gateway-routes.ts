@@ -1,59 +1,98 @@
-import { join } from 'node:path';
-import type { GatewayConfig, ProcessSpec } from '../../operations/topology/index.ts';
+import { existsSync, mkdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { requestJson } from '../../operations/control/index.ts';
+import {
+  type GatewayConfig,
+  gatewayProblems,
+  type ProcessSpec,
+  type Route,
+} from '../../operations/topology/index.ts';
+import type { ConfigFileState } from '../../servers/gateway/config/index.ts';
+import { limits } from '../limits.ts';
 import { replaceFile } from '../replace-file.ts';
 import type { ExtraLaunchOptions } from './driver/launch.ts';
 import type { UpCommandOptions } from './options.ts';
 
 const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
 
-/**
- * The routes with which `up` starts each instance of the gateway. An instance that has crashed gets the ones
- * that it had. Under `--watch`, all instances read one file, and apply a change without a restart.
- */
+/** The gateway's config. All instances read it from one file, and apply a change without a restart. */
 export class GatewayRoutes {
-  readonly #byInstance: Map<string, GatewayConfig>;
-  readonly #file: string | undefined;
-  #fileText = '';
+  readonly #file: string;
+  #text: string;
 
   /** Returns undefined if there is no gateway, or if the user has given it a config file. */
   static open(specs: readonly ProcessSpec[], options: UpCommandOptions): GatewayRoutes | undefined {
-    const gateways = specs.filter(({ role, env }) => role === 'gateway' && !env[fileVariable]);
-    if (gateways.length === 0 || options.environment[fileVariable]) return undefined;
-    return new GatewayRoutes(gateways, options);
+    const hasGateway = specs.some(({ role, env }) => role === 'gateway' && !env[fileVariable]);
+    return hasGateway && !options.environment[fileVariable] ? new GatewayRoutes(options) : undefined;
   }
 
-  private constructor(gateways: readonly ProcessSpec[], { topology, watch, dataFolder }: UpCommandOptions) {
-    this.#byInstance = new Map(gateways.map(({ instance }) => [instance, topology.gateway]));
-    this.#file = watch ? join(dataFolder, 'watched-gateway.json') : undefined;
-    this.writeFile(topology.gateway);
+  private constructor({ topology, dataFolder }: UpCommandOptions) {
+    this.#file = join(dataFolder, 'gateway-routes.json');
+    this.#text = textOf(topology.gateway);
+    this.#write(this.#text);
   }
 
-  /** Returns undefined for a process that is not a gateway. */
-  get({ instance }: ProcessSpec): GatewayConfig | undefined {
-    return this.#byInstance.get(instance);
+  get config(): GatewayConfig {
+    return JSON.parse(this.#text);
   }
 
-  /** Sets the routes for this instance's next start. */
-  set({ instance }: ProcessSpec, gateway: GatewayConfig): void {
-    this.#byInstance.set(instance, gateway);
-    this.writeFile(gateway);
-  }
+  /** Returns whether the config has changed. */
+  set(gateway: GatewayConfig): boolean {
+    const text = textOf(gateway);
+    if (text === this.#text) return false;
 
-  /** Gives the routes to the running instances under `--watch`, and returns whether they have changed. */
-  writeFile(gateway: GatewayConfig): boolean {
-    const text = JSON.stringify(gateway, undefined, 2);
-    if (this.#file === undefined || text === this.#fileText) return false;
-
-    replaceFile(this.#file, text, 0o600);
-    this.#fileText = text;
-    for (const instance of this.#byInstance.keys()) this.#byInstance.set(instance, gateway);
+    this.#write(text);
+    this.#text = text;
     return true;
   }
 
-  extrasFor({ role }: ProcessSpec): ExtraLaunchOptions {
-    const readsFile = role === 'gateway' && this.#file !== undefined;
-    return readsFile ? { variables: { [fileVariable]: this.#file } } : {};
+  /**
+   * Takes the routes of these services from `next`. Returns false, and changes nothing, if they would not
+   * mean the same among the gateway's other routes and settings.
+   */
+  setRoutesOf(services: readonly string[], next: GatewayConfig): boolean {
+    const { config } = this;
+    const isTaken = ({ service }: Route): boolean => service !== undefined && services.includes(service);
+    const routes = [...config.routes.filter((route) => !isTaken(route)), ...next.routes.filter(isTaken)];
+    const merged = { ...config, routes };
+
+    const hasSameSettings = isDeepStrictEqual([config.defaults, config.auth], [next.defaults, next.auth]);
+    if (!hasSameSettings || gatewayProblems(merged).length > 0) return false;
+
+    this.set(merged);
+    return true;
   }
+
+  /** Resolves to whether the gateway at this port has applied the config in time. */
+  async isAppliedAt(port: number, key: string): Promise<boolean> {
+    const request = { port, key, path: '/_holdfast/gateway', waitMs: limits.listedWaitMaxMs };
+    const endMs = performance.now() + limits.listedWaitMaxMs;
+    while (performance.now() < endMs) {
+      await setTimeout(limits.watchPropagationMs);
+      const state = await requestJson<{ file: ConfigFileState | null }>(request).catch(() => undefined);
+      if (state?.file?.inForce === this.#text) return true;
+    }
+    return false;
+  }
+
+  extrasFor({ role }: ProcessSpec): ExtraLaunchOptions {
+    if (role !== 'gateway') return {};
+    if (!existsSync(this.#file)) this.#write(this.#text);
+    return { variables: { [fileVariable]: this.#file } };
+  }
+
+  #write(text: string): void {
+    mkdirSync(dirname(this.#file), { recursive: true, mode: 0o700 });
+    replaceFile(this.#file, text, 0o600);
+  }
+}
+
+const textOf = (gateway: GatewayConfig): string => JSON.stringify(gateway, undefined, 2);
+
+export function routesOf({ routes }: GatewayConfig, service: string): Route[] {
+  return routes.filter((route) => route.service === service);
 }
 
 /** Returns the modules that the gateway loads for its routes. */

@@ -44,7 +44,7 @@ import {
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
 import { loopback, type UpCommandOptions, whyFaultsAreDisabled } from './options.ts';
-import { RestartPlanner } from './restart-planner.ts';
+import { Restarter } from './restarter.ts';
 import { StartupOutput } from './startup-output.ts';
 
 /** One run of `holdfast up`. It wires the components together and decides when to shut down. */
@@ -57,7 +57,7 @@ export class TopologyRun {
   readonly #guard = new OrphanWatchdog();
   readonly #fleet: ProcessFleet;
   readonly #drills: DrillCoordinator;
-  readonly #restarts: RestartPlanner;
+  readonly #restarter: Restarter;
   readonly #ejector: InstanceEjector;
   readonly #startupOutput: StartupOutput;
   readonly #stopped = Promise.withResolvers<ShutdownResponse>();
@@ -106,8 +106,11 @@ export class TopologyRun {
     const say = (text: string): void => this.#log.own(text);
     this.#fleet = new ProcessFleet(specs, {
       guard: this.#guard,
-      launch: (spec) =>
-        development.launch(spec, { ...this.#settings, host: listenHostOf(spec, topology.network) }, say),
+      launch: (spec) => {
+        const host = listenHostOf(spec, topology.network);
+        const environment = this.#restarter.environmentOf(spec);
+        return development.launch(spec, { ...this.#settings, host, environment }, say);
+      },
       onOutput: (spec, lines) => this.#log.lines(spec.instance, lines, this.#toShow(spec, lines)),
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
@@ -125,7 +128,12 @@ export class TopologyRun {
     this.#ejector = new InstanceEjector(clusterKey);
     const injector = new FaultInjector(clusterKey);
     this.#drills = new DrillCoordinator({ fleet: this.#fleet, injector, refusal, say });
-    this.#restarts = new RestartPlanner(options, this.#settings, development.routes);
+    this.#restarter = new Restarter(options, {
+      fleet: this.#fleet,
+      settings: this.#settings,
+      development,
+      say,
+    });
   }
 
   /** Resolves to the exit code when everything has stopped. */
@@ -261,16 +269,13 @@ export class TopologyRun {
   ): Promise<ControlActionResponse> {
     if (this.#draining) throw new HoldfastError('failed_precondition', 'Everything is stopping.');
     const chosen = this.#fleet.named(names);
-    const specs = chosen.map(({ spec }) => spec);
-    for (const spec of specs) checkEngineAction(spec, action);
+    for (const { spec } of chosen) checkEngineAction(spec, action);
 
-    const plan = action === 'restart' ? await this.#restarts.plan(specs, who) : undefined;
     if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
+    if (action === 'restart') return this.#restarter.restart(chosen, who);
     if (action === 'eject' || action === 'restore')
       return { results: await this.#ejector.act(chosen, action, this.#fleet) };
-
-    const results = await applyActionToProcesses(chosen, action, this.#fleet.registry, plan?.onRestart);
-    return { results: [...results, ...(plan?.failures ?? [])], warnings: plan?.warnings ?? [] };
+    return { results: await applyActionToProcesses(chosen, action, this.#fleet.registry) };
   }
 
   /**

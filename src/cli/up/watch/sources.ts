@@ -4,6 +4,7 @@ import { basename, dirname, extname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
 import { isGeneratedTableTypes, tableTypesFileOf } from '../../db-types.ts';
+import type { VariableChanges } from '../../env-file.ts';
 import { limits } from '../../limits.ts';
 import { ownBinFile } from '../../own-command.ts';
 
@@ -91,8 +92,10 @@ export async function checkTogether(modules: readonly string[]): Promise<ModuleC
 export async function reloadConfig(
   file: string,
   systems: readonly string[],
+  variables: VariableChanges = {},
 ): Promise<ConfigContents | string> {
-  const { message, error } = await run([process.execPath, printRoutes, '--processes', file, ...systems]);
+  const command = [process.execPath, printRoutes, '--processes', file, ...systems];
+  const { message, error } = await run(command, variables);
   return error ?? (message as ConfigContents | undefined) ?? 'The config could not be loaded.';
 }
 
@@ -137,11 +140,14 @@ function commandFiles(command: string, globs: readonly string[] | undefined, fol
 }
 
 /** Resolves to the last message that the program sent, and to what it printed if it failed. */
-function run(command: readonly string[]): Promise<{ message: unknown; error: string | undefined }> {
+function run(
+  command: readonly string[],
+  variables: VariableChanges = {},
+): Promise<{ message: unknown; error: string | undefined }> {
   const [program = '', ...args] = command;
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    env: { ...process.env, NODE_NO_WARNINGS: '1' },
+    env: { ...process.env, ...variables, NODE_NO_WARNINGS: '1' },
     timeout: limits.sourceCheckMaxMs,
   });
   let message: unknown;

@@ -151,10 +151,12 @@ export class SourceWatcher {
     const changed = this.#changed;
     this.#changed = new Set();
     const { configFile, routes } = this.#options;
-    for (const file of [configFile, join(this.#folder, '.env')]) {
-      const what = file === configFile && routes ? 'more than its routes' : 'it';
-      if (changed.has(file))
-        this.#say(`${basename(file)} has changed: restart holdfast up to apply ${what}.`);
+    if (changed.has(configFile)) {
+      const what = routes ? 'more than its routes' : 'it';
+      this.#say(`${basename(configFile)} has changed: restart holdfast up to apply ${what}.`);
+    }
+    if (changed.has(join(this.#folder, '.env'))) {
+      this.#say('.env has changed. Apply it with: npx holdfast restart <service>');
     }
     for (const [service, { files, error }] of [...this.#sources]) {
       // After a failed check, a change to any module triggers another check, because that module may be the
@@ -208,7 +210,7 @@ export class SourceWatcher {
 
     if (routes === undefined) return;
     if (problem !== undefined) return this.#say(`The gateway keeps its routes:\n${problem}`);
-    if (!routes.writeFile(this.#gateway)) return;
+    if (!routes.set(this.#gateway)) return;
 
     // A new route may name a module of its own.
     await this.#inspect('gateway', changed);
