@@ -96,7 +96,12 @@ export type SeenVisit = z.infer<typeof SeenVisit>;
 
 const TellCustomer = z.boolean().default(true).describe('False holds back the mail about this change.');
 
-const SwappedVisit = z.object({ id: Id, seen: SeenVisit.optional(), tell_customer: TellCustomer });
+const SwappedVisit = z.object({
+  id: Id,
+  seen: SeenVisit.optional(),
+  to_starts_at: Placement.shape.starts_at.optional().describe('The start that the preview has shown.'),
+  tell_customer: TellCustomer,
+});
 export type SwappedVisit = z.infer<typeof SwappedVisit>;
 
 const SwappedPlace = Period.extend({ employee_id: z.int() });

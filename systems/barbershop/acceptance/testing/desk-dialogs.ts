@@ -66,8 +66,8 @@ function overtakenDialogAcceptance(shop, desk): void {
 function noteDialogAcceptance(shop, desk): void {
   it("keeps a typed note after a conflict, shows the other desk's, and saves at the second try", async () => {
     const { jun, enter, open, entryOf, owner, stored, dialogCloses } = desk();
-    const visit = await enter(jun, shop.at('10:00', 37), 'Noa');
-    await open(`/calendar?date=${shop.date(37)}`);
+    const visit = await enter(jun, shop.at('10:00', 73), 'Noa');
+    await open(`/calendar?date=${shop.date(73)}`);
     await entryOf('Noa').click();
     await owner.press('Staff note');
     await jun.saveStaffNote({ id: visit.id, staff_note: 'Comes late' });

@@ -17,9 +17,9 @@ async function startsOf(shop, ...wanted) {
   return wanted.map(({ id }) => visits.find((visit) => visit.id === id).starts_at.slice(11, 16));
 }
 
-const barberWorking = (shop, range) =>
+const barberWorking = (shop, ...ranges) =>
   shop.newBarber({
-    week: Object.fromEntries(Object.keys(allDayWorkingHours.week).map((day) => [day, [range]])),
+    week: Object.fromEntries(Object.keys(allDayWorkingHours.week).map((day) => [day, ranges])),
   });
 
 function swaps(shop): void {
@@ -47,6 +47,15 @@ function swaps(shop): void {
     expect(shop.mail.unreadBy('waits@example.com')).toEqual([]);
   });
 
+  it('exchanges the starts of two visits around a break', async () => {
+    const barber = await barberWorking(shop, ['11:00', '12:00'], ['12:15', '17:00']);
+    const long = await enter(shop, barber, '11:20');
+    const short = await enter(shop, barber, '12:15', { service_ids: [2] });
+
+    await swap(shop, long, short);
+    expect(await startsOf(shop, long, short)).toEqual(['12:15', '11:20']);
+  });
+
   it('exchanges the starts and barbers of other visits, and can hold back one mail', async () => {
     const [jun, max] = [await shop.newBarber(), await shop.newBarber()];
     const cy = await enter(shop, jun, '10:00', { customer: { name: 'Cy', email: 'cy@example.com' } });
@@ -70,6 +79,19 @@ function swaps(shop): void {
 }
 
 function refusedSwaps(shop): void {
+  it('moves neither visit if a booking between them has outdated the preview', async () => {
+    const barber = await shop.newBarber();
+    const long = await enter(shop, barber, '09:00');
+    const short = await enter(shop, barber, '10:00', { service_ids: [2] });
+    const { visit } = await barber.previewSwap({ id: long.id, other_id: short.id });
+    await enter(shop, barber, '09:40', { service_ids: [2] });
+
+    await expect(swap(shop, long, short, { to_starts_at: visit.starts_at })).rejects.toThrow(
+      'just changed',
+    );
+    expect(await startsOf(shop, long, short)).toEqual(['09:00', '10:00']);
+  });
+
   it('moves neither visit if one does not fit, or is finished', async () => {
     const barber = await shop.newBarber();
     const long = await enter(shop, barber, '09:00');

@@ -26,7 +26,7 @@ export function requireBookableStart(settings: ShopSettings, startsAtMs: number,
 }
 
 /** Reads all that decides whether the order can start at a time within `starts`. */
-async function readChairs(
+export async function readChairs(
   from: BookingDatabaseReader,
   order: Order,
   starts: AppointmentSlot,

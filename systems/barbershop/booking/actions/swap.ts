@@ -1,15 +1,17 @@
+import { must } from 'holdfast/std';
 import type { SwappedVisit } from '../../contracts/desk.ts';
 import { enforce, refusalError } from '../../responses.ts';
 import type { Appointment } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
 import { orderToMove } from '../core/orders.ts';
 import { findOverlap, withCleanup } from '../core/overlap.ts';
+import { dayMs } from '../core/periods.ts';
 import { swappedStartOf } from '../core/swap.ts';
 import { checkMovable } from '../core/transitions.ts';
-import { occupiedPeriods } from '../store/appointments.ts';
 import { readCatalog } from '../store/catalog.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
 import { takeChairTime } from './amend.ts';
+import { readChairs } from './availability.ts';
 import { findPlaceAtDesk } from './book-at-desk.ts';
 import type { BookingContext } from './context.ts';
 import { type DeskAccess, requireCovered } from './desk-access.ts';
@@ -27,19 +29,24 @@ export async function planSwap(
   enforce(checkMovable(one) ?? checkMovable(other));
 
   const catalog = await readCatalog(from, access.roster);
-  const occupied = await occupiedPeriods(from, [one.employeeId], {
-    startsAtMs: Math.min(one.startsAtMs, other.startsAtMs),
-    endsAtMs: Math.max(one.startsAtMs, other.startsAtMs),
-  });
 
-  function place(visit: Appointment, partner: Appointment): Promise<Placement> {
-    const order = enforce(orderToMove(catalog, visit, partner.employeeId));
+  async function place(visit: Appointment, partner: Appointment): Promise<Placement> {
+    const order = {
+      ...enforce(orderToMove(catalog, visit, partner.employeeId)),
+      swapsWithId: partner.id,
+      ignoresHorizon: true,
+    };
+    const [chair] = await readChairs(from, order, {
+      startsAtMs: partner.startsAtMs - dayMs,
+      endsAtMs: partner.startsAtMs,
+    });
+
     const wanted = {
       employee_id: partner.employeeId,
-      starts_at: new Date(swappedStartOf(visit, partner, occupied)).toISOString(),
+      starts_at: new Date(swappedStartOf(visit, partner, must(chair))).toISOString(),
       outside_hours: isOutsideHoursAllowed,
     };
-    return findPlaceAtDesk(from, { ...order, swapsWithId: partner.id }, wanted, access, context);
+    return findPlaceAtDesk(from, order, wanted, access, context);
   }
   const placeOfOne = await place(one, other);
   const placeOfOther = await place(other, one);
@@ -65,7 +72,11 @@ export async function swapAppointments(
   const places = await planSwap(tx, visits, isOutsideHoursAllowed, access, context);
 
   for (const index of [0, 1] as const) {
-    const { tell_customer: tellsCustomer } = named[index];
+    const { tell_customer: tellsCustomer, to_starts_at: previewed } = named[index];
+    // A booking between two neighbours changes where they go, although both are as they were seen.
+    if (previewed !== undefined && Date.parse(previewed) !== places[index].startsAtMs)
+      throw refusalError('visit_changed');
+
     await moveAppointment(tx, visits[index], places[index], context, { tellsCustomer });
   }
   // Only now has each visit left the time that the other one takes.

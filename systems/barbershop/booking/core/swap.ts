@@ -1,34 +1,34 @@
 import type { Appointment } from './appointment.ts';
-import { type OccupiedPeriod, type VisitLength, withCleanup } from './overlap.ts';
-import { lengthMsOf } from './periods.ts';
+import type { Chair } from './free-times.ts';
+import { type VisitLength, withCleanup } from './overlap.ts';
+import { contains, lengthMsOf, overlaps } from './periods.ts';
 
-type Swapped = VisitLength & Pick<Appointment, 'id' | 'employeeId'>;
+type Swapped = VisitLength & Pick<Appointment, 'employeeId'>;
+
+type BarberTime = Pick<Chair, 'open' | 'blocked' | 'occupied'>;
 
 const chairMsOf = (visit: Swapped): number => lengthMsOf(withCleanup(visit));
 
 /**
  * Returns the start that `visit` gets by a swap with `other`, whose barber it takes. Neighbours swap their
- * order within the time that they fill, and other visits exchange their starts. `occupied` has the barber's
- * appointments between the two.
+ * order within the time that they fill, and other visits exchange their starts. `chair` is that barber's
+ * time around `other`.
  */
-export function swappedStartOf(
-  visit: Swapped,
-  other: Swapped,
-  occupied: readonly OccupiedPeriod[],
-): number {
+export function swappedStartOf(visit: Swapped, other: Swapped, chair: BarberTime): number {
   const isEarlier = visit.startsAtMs < other.startsAtMs;
-  if (!isEarlier || !areNeighbours(visit, other, occupied)) return other.startsAtMs;
+  if (!isEarlier || !areNeighbours(visit, other, chair)) return other.startsAtMs;
 
   return withCleanup(other).endsAtMs - chairMsOf(visit);
 }
 
-/** Neighbours have one barber, and between them neither a visit nor room for the longer of the two. */
-function areNeighbours(first: Swapped, second: Swapped, occupied: readonly OccupiedPeriod[]): boolean {
+/** Neighbours have one barber. Any time between them is free, and too short for the longer of the two. */
+function areNeighbours(first: Swapped, second: Swapped, { open, blocked, occupied }: BarberTime): boolean {
   if (first.employeeId !== second.employeeId) return false;
 
-  const hasVisitBetween = occupied.some(
-    ({ startsAtMs }) => first.startsAtMs < startsAtMs && startsAtMs < second.startsAtMs,
-  );
-  const gapMs = second.startsAtMs - withCleanup(first).endsAtMs;
-  return !hasVisitBetween && gapMs < Math.max(chairMsOf(first), chairMsOf(second));
+  const gap = { startsAtMs: withCleanup(first).endsAtMs, endsAtMs: second.startsAtMs };
+  if (lengthMsOf(gap) <= 0) return true;
+
+  const isOpen = open.some((each) => contains(each, gap));
+  const isTaken = [...blocked, ...occupied].some((each) => overlaps(each, gap));
+  return isOpen && !isTaken && lengthMsOf(gap) < Math.max(chairMsOf(first), chairMsOf(second));
 }

@@ -97,7 +97,7 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
       ) : (
         <StayingVisits visits={loaded.value} />
       )}
-      <p>{t('Deleting it now cannot be undone, and you must cancel upcoming appointments first.')}</p>
+      <p>{t('Deleting it now cannot be undone, and you must cancel your own appointments first.')}</p>
       {schedule && (
         <p>
           {t('If you delete it in {days} days, you can change your mind until then.', {

@@ -51,11 +51,21 @@ export function SwapForm({ visit, other, settle, back }: SwapFormProps) {
       </>
     );
 
+  const { visit: placeOfVisit, other: placeOfOther } = places;
+
   async function swap(fields: FormValues): Promise<void> {
-    const named = (each: Visit) => ({ ...asSeen(each), ...tellingIn(fields, untoldFieldOf(each)) });
+    const named = (each: Visit, to: Period) => ({
+      ...asSeen(each),
+      ...tellingIn(fields, untoldFieldOf(each)),
+      to_starts_at: to.starts_at,
+    });
     try {
       await settle(
-        bookingApi.swap({ ...named(visit), other: named(other), outside_hours: 'outside_hours' in fields }),
+        bookingApi.swap({
+          ...named(visit, placeOfVisit),
+          other: named(other, placeOfOther),
+          outside_hours: 'outside_hours' in fields,
+        }),
       );
     } catch (error) {
       if (error instanceof ApiError && error.reason === 'closed') setWasClosed(true);
@@ -65,8 +75,8 @@ export function SwapForm({ visit, other, settle, back }: SwapFormProps) {
 
   return (
     <Form send={swap}>
-      <SwappedVisit visit={visit} to={places.visit} barber={other.barber} />
-      <SwappedVisit visit={other} to={places.other} barber={visit.barber} />
+      <SwappedVisit visit={visit} to={placeOfVisit} barber={other.barber} />
+      <SwappedVisit visit={other} to={placeOfOther} barber={visit.barber} />
       <div className="form-end">
         {wasClosed && <Checkbox name="outside_hours">{t('Allow this time anyway')}</Checkbox>}
         <div className="buttons">
