@@ -272,7 +272,6 @@ async function closeTheDay({ owner, mail }) {
   await owner.follow('Shop');
   await owner.follow('Days off');
   await owner.press('Add days off');
-  await owner.choose('Who', 'shop');
   await owner.submit({ 'First day': dateIn(1), Reason: 'Holiday' }, 'Block this time');
   await owner.tick('Cancel Gus');
   await owner.press('Save the change');

@@ -43,7 +43,7 @@ export async function planSwap(
 
     const wanted = {
       employee_id: partner.employeeId,
-      starts_at: new Date(swappedStartOf(visit, partner, must(chair))).toISOString(),
+      starts_at: new Date(swappedStartOf(visit, partner, must(chair, "the barber's chair"))).toISOString(),
       outside_hours: isOutsideHoursAllowed,
     };
     return findPlaceAtDesk(from, order, wanted, access, context);

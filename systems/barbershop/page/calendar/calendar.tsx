@@ -80,7 +80,7 @@ export function CalendarPage({ session }: { readonly session: Session }) {
           label={t('Block time')}
           date={date}
           barberId={session.userType === 'admin' ? undefined : session.userId}
-          proposedId={barberId}
+          proposed={barberId}
           saved={loaded.reload}
         />
         <button

@@ -31,8 +31,8 @@ export function blockTimeText(block: Pick<Block, 'starts_at' | 'ends_at'>): stri
 interface BlockFormProps {
   /** Without it, the owner chooses a barber or the whole shop. */
   readonly barberId: number | undefined;
-  /** The barber with whom that choice begins. Otherwise nobody is chosen. */
-  readonly proposedId?: number;
+  /** With whom that choice begins. Nobody is chosen if it is no barber's id. */
+  readonly proposed: number | 'shop';
   /** With a date, the form starts out as one for a part of that day. */
   readonly date?: string;
   readonly saved: () => void;
@@ -54,9 +54,10 @@ export function BlockButton({ label, saved, ...form }: BlockFormProps & { readon
   );
 }
 
-function BlockForm({ barberId, proposedId, date, saved }: BlockFormProps) {
+function BlockForm({ barberId, proposed, date, saved }: BlockFormProps) {
   const { barbers } = useShop();
   const [isWholeDays, setWholeDays] = useState(date === undefined);
+  const canBeProposed = proposed === 'shop' || barbers.some(({ id }) => id === proposed);
 
   async function save({ who, first = '', last, from = '', until = '', reason }: FormValues): Promise<void> {
     const starts_at = isWholeDays ? (inShop(first).toISO() ?? '') : instantOf(first, from);
@@ -77,7 +78,7 @@ function BlockForm({ barberId, proposedId, date, saved }: BlockFormProps) {
           label={t('Who')}
           name="who"
           required
-          defaultValue={barbers.find(({ id }) => id === proposedId)?.id ?? ''}
+          defaultValue={canBeProposed ? proposed : ''}
           options={[
             ['', t('Please choose')],
             ['shop', t('The whole shop')],
@@ -146,7 +147,7 @@ export function DaysOff({ barberId }: { readonly barberId?: number }) {
     <section className="stack">
       <div className="heading">
         <h2>{t('Days off and closed days')}</h2>
-        <BlockButton label={t('Add days off')} barberId={barberId} saved={loaded.reload} />
+        <BlockButton label={t('Add days off')} barberId={barberId} proposed="shop" saved={loaded.reload} />
       </div>
       {blocks === undefined && <LoadingPlaceholder loaded={loaded} />}
       {blocks?.length === 0 && <p className="lead">{t('None are planned.')}</p>}
