@@ -27,7 +27,7 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
   'src/application/service': [
     ['colocation.ts', 'errors.ts', 'limits.ts', 'paths.ts'],
     ['faults', 'outbound', 'settings'],
-    'access',
+    ['access', 'options'],
     'telemetry',
     'requests',
     'define.ts',

@@ -48,6 +48,7 @@ export const importableSubfolders: readonly string[] = [
   'src/application/events/browser',
   'src/application/jobs/browser',
   'src/application/api/schemas',
+  'src/application/service/options',
   'src/foundation/host/node',
   'src/foundation/tls/issue',
   'src/foundation/tls/testing',

@@ -183,7 +183,7 @@ it.each([
   [{ a: { http: 'GET /a' }, b: { http: 'GET /a' } }, 'x.b has the same route as a'],
   [{ a: { input: {} } }, 'Standard Schema'],
   [{ a: { auth: true } }, 'needs auth to be'],
-  [{ a: { auht: 'required' } }, 'unknown option auht'],
+  [{ a: { auht: 'required' } }, 'has no option auht. Did you mean auth?'],
 ])('refuses the contract %j', (operations, message) => {
   expect(() => defineApi('x', operations as never)).toThrow(message);
 });

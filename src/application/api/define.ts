@@ -1,9 +1,10 @@
 import { isSchema, nonJsonFields } from '../../foundation/schema/index.ts';
-import { areCallers, HoldfastError } from '../../foundation/std/index.ts';
+import { areCallers, checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import {
   type ApiOptions,
   type Binding,
   bindApi,
+  type CredentialLocation,
   type DeclaredFailure,
   type FileTransferLimits,
   failureDataSchemaOf,
@@ -14,6 +15,46 @@ import {
   successStatusesOf,
 } from './contract.ts';
 import { limits } from './limits.ts';
+
+const credentialOptions: KnownOptions<CredentialLocation> = { header: true, scheme: true, cookie: true };
+const apiOptions: KnownOptions<ApiOptions> = {
+  prefix: true,
+  credentials: credentialOptions,
+  errorBody: true,
+  invalidStatus: true,
+};
+
+const fileOptions: KnownOptions<FileTransferLimits> = { bytesMax: true, types: true };
+const failureOptions: KnownOptions<DeclaredFailure> = { status: true, data: true };
+
+const operationOptions: KnownOptions<Operation> = {
+  http: true,
+  callers: true,
+  auth: true,
+  input: true,
+  inputIn: true,
+  output: true,
+  status: true,
+  errors: true,
+  invalidStatus: true,
+  headers: true,
+  cookies: true,
+  responseHeaders: true,
+  stream: true,
+  cursor: true,
+  upload: fileOptions,
+  form: { bytesMax: true },
+  download: fileOptions,
+  abortable: true,
+  rawBody: true,
+  crossSite: true,
+  ignoresBody: true,
+  idempotencyKey: true,
+  idempotencyMatch: true,
+  idempotent: true,
+  timeoutMs: true,
+  summary: true,
+};
 
 /**
  * Declares the operations of the service `name`. Throws `invalid_argument` for a malformed contract.
@@ -32,6 +73,7 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
   const refuse = (subject: string, problem: string | undefined): void => {
     if (problem) throw new HoldfastError('invalid_argument', `${subject} ${problem}.`);
   };
+  checkOptions(name, options, apiOptions);
   refuse(name, optionsProblem(options));
   const api = bindApi(name, operations, options);
 
@@ -41,6 +83,7 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
     const route = `${binding.method} ${binding.path.replaceAll(/:\w+/g, ':')}`;
     const subject = `${name}.${binding.name}`;
 
+    checkOperationOptions(subject, operation);
     if (routes.has(route)) refuse(subject, `has the same route as ${routes.get(route)}`);
     refuse(subject, routeProblem(binding));
     refuse(subject, schemaProblem(operation));
@@ -54,6 +97,14 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
 
   return api as never;
 };
+
+function checkOperationOptions(subject: string, operation: Operation): void {
+  checkOptions(subject, operation, operationOptions);
+
+  for (const [reason, failure] of Object.entries(operation.errors ?? {})) {
+    if (hasStatus(failure)) checkOptions(`The error ${reason} of ${subject}`, failure, failureOptions);
+  }
+}
 
 /**
  * Warns of fields that JSON cannot represent. Even if every call of this operation fails for that reason, the
@@ -79,11 +130,6 @@ function checkJsonTypes(subject: string, operation: Operation): void {
   }
 }
 
-function unknownOption(given: object, known: readonly string[]): string | undefined {
-  const unknown = Object.keys(given).find((option) => !known.includes(option));
-  return unknown && `has the unknown option ${unknown}: use ${known.join(', ')}`;
-}
-
 /** Status 421 is excluded because callers take it to mean that they have reached the wrong instance. */
 function clientStatusProblem(what: string, status: unknown): string | undefined {
   const isClientError = Number.isInteger(status) && Math.floor(Number(status) / 100) === 4;
@@ -107,27 +153,8 @@ function optionsProblem(options: ApiOptions): string | undefined {
 
   if (errorBody !== undefined && !isSchema(errorBody)) return 'needs a Standard Schema for errorBody';
 
-  return (
-    unknownOption(options, ['credentials', 'errorBody', 'invalidStatus', 'prefix']) ??
-    clientStatusProblem('invalidStatus', invalidStatus)
-  );
+  return clientStatusProblem('invalidStatus', invalidStatus);
 }
-
-const operationOptions = [
-  ...['http', 'auth', 'input', 'output', 'status', 'errors', 'invalidStatus', 'headers', 'cookies'],
-  ...['idempotencyMatch', 'form'],
-  ...[
-    'responseHeaders',
-    'stream',
-    'cursor',
-    'upload',
-    'download',
-    'rawBody',
-    'crossSite',
-    'idempotencyKey',
-  ],
-  ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary', 'callers'],
-];
 
 const routePattern = /^(GET|POST|PUT|PATCH|DELETE) (\/|(\/(:\w+|[\w.~-]+))+)$/;
 
@@ -170,7 +197,7 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
     return `needs a timeoutMs from 1 to ${limits.timeoutMsMax}, not ${timeoutMs}`;
   }
 
-  return unknownOption(operation, operationOptions);
+  return undefined;
 }
 
 const hasStatus = (declared: unknown): declared is DeclaredFailure =>
@@ -202,7 +229,7 @@ function statusProblem(operation: Operation): string | undefined {
 
   const problems = Object.entries(errors).map(([reason, each]) => {
     if (!hasStatus(each)) return undefined;
-    return unknownOption(each, ['status', 'data']) ?? clientStatusProblem(reason, each.status);
+    return clientStatusProblem(reason, each.status);
   });
   return problems.find(Boolean) ?? clientStatusProblem('invalidStatus', invalidStatus);
 }
@@ -261,7 +288,5 @@ function formProblem({ method, hasBody, operation }: Binding): string | undefine
   if (form === true) return undefined;
 
   const hasBound = Number.isSafeInteger(form?.bytesMax) && form.bytesMax > 0;
-  return hasBound
-    ? unknownOption(form, ['bytesMax'])
-    : 'needs form to be true, or such as { bytesMax: 10_000_000 }';
+  return hasBound ? undefined : 'needs form to be true, or such as { bytesMax: 10_000_000 }';
 }

@@ -1,9 +1,10 @@
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables } from '../../storage/database/index.ts';
 import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts';
 import { type JobOptions, planQueues, usesJobs } from '../jobs/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
+import { checkServiceOptions, serviceOptions } from '../service/options/index.ts';
 import type { Action, Guard, TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
 import type { Clients } from './client/client.ts';
 import type { Api } from './contract.ts';
@@ -153,6 +154,29 @@ export interface Implementation<
   ): void | Promise<void>;
 }
 
+const implementationOptions: KnownOptions<Implementation<Api, Apis, AnyTables, VariablesSchema, unknown>> =
+  {
+    handlers: true,
+    uses: true,
+    start: true,
+    stop: true,
+    authenticate: true,
+    authorize: true,
+    middleware: true,
+    idempotencyScope: true,
+    idempotencyRetentionMs: true,
+    sagas: true,
+    actions: true,
+    sagaRetentionMs: true,
+    jobs: true,
+    schedules: true,
+    publishes: true,
+    consumers: true,
+    eventRetentionMs: true,
+    link: true,
+    ...serviceOptions,
+  };
+
 export interface TypedService<A extends Api = Api> extends ServiceDefinition {
   readonly api: A;
 }
@@ -190,6 +214,7 @@ export function implement<
   implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas, Jobs, State, Who, A1, A2, A3, A4>,
 ): TypedService<A> {
   const options = implementation as unknown as UntypedApiImplementation & Omit<ServiceDefinition, 'name'>;
+  checkServiceOptions(api.name, options, implementationOptions);
   check(api, options);
   planConsumers(api.name, options);
   planQueues(options);

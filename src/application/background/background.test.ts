@@ -79,15 +79,6 @@ it('retries a compensation that throws a PermanentError', async () => {
   await expect.poll(() => signals.map(({ aborted }) => aborted)).toEqual([false, false]);
 });
 
-it('warns of an unknown option of a consumer or a step', async () => {
-  const { warnings } = await startBackgroundWorkService(() => {}, { mistake: { maxAttempts: 1 } });
-
-  expect(warnings).toEqual([
-    expect.stringMatching(/^The step first of sale has no option maxAttempts\. It takes .*attemptsMax/),
-    expect.stringMatching(/^The consumer work has no option maxAttempts\. It takes .*attemptsMax/),
-  ]);
-});
-
 it('refuses shareTransaction for an effect', () => {
   const jobs = { work: { on: BackgroundTestJob, effect() {}, shareTransaction: true } };
   expect(() => implement(defineApi('shop', {}), { jobs, handlers: {} })).toThrow('only beside handle');

@@ -10,7 +10,6 @@ export {
   checkWholeNumber,
   mayBatchInOneTransaction,
   throwInvalidDefinition,
-  unknownOptionMessages,
 } from './options.ts';
 export { PermanentError } from './permanent-error.ts';
 export { BackgroundPoller } from './poller.ts';

@@ -5,13 +5,6 @@ export function throwInvalidDefinition(text: string): never {
   throw new HoldfastError('invalid_argument', text);
 }
 
-/** Returns an error message for each option in `given` that is not among `known`. */
-export function unknownOptionMessages(subject: string, given: object, known: readonly string[]): string[] {
-  return Object.keys(given)
-    .filter((option) => !known.includes(option))
-    .map((option) => `${subject} has no option ${option}. It takes ${known.join(', ')}.`);
-}
-
 /** Refuses a value that is not a whole number within the bounds. */
 export function checkWholeNumber(what: string, value: number, max: number, min = 1): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;

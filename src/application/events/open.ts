@@ -38,7 +38,6 @@ export async function openEventRuntime(
   const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
   const { database, host, log } = scope;
   const plans = planConsumers(service, options);
-  for (const warning of plans.flatMap(({ warnings }) => warnings)) log.warn(warning);
 
   await migrateEventTables(database);
   const metrics = eventMetrics(scope);

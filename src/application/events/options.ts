@@ -1,3 +1,4 @@
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import {
   type Abortable,
@@ -5,7 +6,6 @@ import {
   checkHandlerOptions,
   checkWholeNumber,
   throwInvalidDefinition,
-  unknownOptionMessages,
   withTransactionHint,
 } from '../background/index.ts';
 import type { EventType, Received } from './event.ts';
@@ -77,8 +77,6 @@ export interface ResolvedConsumerConfig {
   readonly backoff: BackoffPolicy;
   readonly timeoutMs: number;
   readonly shareTransaction: boolean | undefined;
-  /** Mistakes that do not stop the service from starting. */
-  readonly warnings: readonly string[];
 }
 
 /** @internal */
@@ -107,23 +105,25 @@ export function planConsumers(service: string, options: AnyEventOptions): Resolv
   return plans;
 }
 
-const consumerOptions = [
-  'on',
-  'formerName',
-  'handle',
-  'effect',
-  'shareTransaction',
-  'partitions',
-  'attemptsMax',
-  'backoffMs',
-  'timeoutMs',
-];
+const consumerOptions: KnownOptions<Consumer<never, never>> = {
+  on: true,
+  formerName: true,
+  handle: true,
+  effect: true,
+  shareTransaction: true,
+  partitions: true,
+  attemptsMax: true,
+  backoffMs: true,
+  timeoutMs: true,
+};
 
 function planConsumer(
   name: string,
   consumer: Consumer<EventType | readonly EventType[], never>,
 ): ResolvedConsumerConfig {
   const subject = `The consumer ${name}`;
+  checkOptions(subject, consumer, consumerOptions);
+
   const { formerName = name } = consumer;
   for (const each of [name, formerName]) {
     if (typeof each !== 'string' || !/^[\w-]{1,63}$/.test(each))
@@ -165,6 +165,5 @@ function planConsumer(
       jitter: limits.jitter,
     },
     timeoutMs: checkWholeNumber(`timeoutMs of ${name}`, timeoutMs, 3_600_000),
-    warnings: unknownOptionMessages(subject, consumer, consumerOptions),
   };
 }

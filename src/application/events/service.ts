@@ -1,5 +1,6 @@
 import type { Host } from '../../foundation/host/index.ts';
 import type { Schema } from '../../foundation/schema/index.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import type { EventType } from './event.ts';
@@ -17,11 +18,18 @@ export async function openEvents(
   return (await import('./open.ts')).openEventRuntime(service, options, scope, inputSchemas);
 }
 
+const eventOptions: KnownOptions<AnyEventOptions> = {
+  publishes: true,
+  eventRetentionMs: true,
+  consumers: true,
+};
+
 /** Adds events to a service made with `defineService`. `implement` takes the same options directly. */
 export function withEvents<Ons, Tables = AnyTables>(
   definition: ServiceDefinition,
   events: EventOptions<Ons, ServiceContext<Tables>, Tables>,
 ): ServiceDefinition {
+  checkOptions('withEvents', events, eventOptions);
   const options = events as AnyEventOptions;
   planConsumers(definition.name, options);
   return {

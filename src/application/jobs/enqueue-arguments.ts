@@ -1,5 +1,7 @@
 /** Checks the arguments of `enqueue`, and turns them into the columns of a job's row. */
+
 import { describeFieldProblems, type EncodedPayload } from '../../foundation/schema/index.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import { currentTraceparent } from '../../network/calls/serving/index.ts';
 import type { EnqueueOptions } from '../../storage/database/index.ts';
 import { jobApiMisuseError } from './errors.ts';
@@ -7,14 +9,17 @@ import type { EnqueueSettings, NewJob } from './insert.ts';
 import type { JobType } from './job.ts';
 import { limits } from './limits.ts';
 
-export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs: number): EnqueueSettings {
-  const { delayMs, dueAtMs, priority = 0, key, replace, ...others } = options;
+const enqueueOptions: KnownOptions<EnqueueOptions> = {
+  delayMs: true,
+  dueAtMs: true,
+  priority: true,
+  key: true,
+  replace: true,
+};
 
-  const [unknownOption] = Object.keys(others);
-  if (unknownOption !== undefined)
-    throw jobApiMisuseError(
-      `enqueue has no option ${unknownOption}. It takes delayMs, dueAtMs, priority, key and replace.`,
-    );
+export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs: number): EnqueueSettings {
+  checkOptions('enqueue', options, enqueueOptions, 'internal');
+  const { delayMs, dueAtMs, priority = 0, key, replace } = options;
 
   const given = dueAtMs ?? delayMs ?? 0;
   const dueMs = dueAtMs ?? wallMs + given;

@@ -1,4 +1,5 @@
 import { isSchema, type OutputOf, type Schema } from '../../foundation/schema/index.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import { refuse } from './errors.ts';
 
 export interface JobType<Name extends string = string, Payload extends Schema = Schema> {
@@ -53,6 +54,7 @@ export function defineJob<const Name extends string, Payload extends Schema>(
     readonly formerName?: string | undefined;
   } = {},
 ): JobType<Name, Payload> {
+  checkOptions(name, options, { group: true, formerName: true } satisfies KnownOptions<typeof options>);
   const { group, formerName } = options;
   checkJobName(name);
   checkJobName(formerName ?? name);

@@ -1,10 +1,10 @@
 import { isSchema } from '../../foundation/schema/index.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import {
   type Abortable,
   checkHandlerOptions,
   checkWholeNumber,
-  unknownOptionMessages,
   withTransactionHint,
 } from '../background/index.ts';
 import { refuse } from './errors.ts';
@@ -103,17 +103,34 @@ export interface ResolvedQueueConfig
 export const usesJobs = ({ jobs, schedules }: AnyJobOptions): boolean =>
   jobs !== undefined || schedules !== undefined;
 
-const workKeys = [
-  'handle',
-  'effect',
-  'shareTransaction',
-  'attemptsMax',
-  'backoffMs',
-  'backoffMsMax',
-  'timeoutMs',
-];
-const jobKeys = [...workKeys, 'on', 'concurrency', 'groupConcurrency', 'instanceConcurrency', 'rate'];
-const scheduleKeys = [...workKeys, 'cron', 'timeZone', 'everyMs', 'catchUp', 'overlap', 'formerName'];
+const workOptions: KnownOptions<Work<never, never, AnyTables>> = {
+  handle: true,
+  effect: true,
+  shareTransaction: true,
+  attemptsMax: true,
+  backoffMs: true,
+  backoffMsMax: true,
+  timeoutMs: true,
+};
+
+const jobOptions: KnownOptions<JobHandler<JobType, never>> = {
+  ...workOptions,
+  on: true,
+  concurrency: true,
+  groupConcurrency: true,
+  instanceConcurrency: true,
+  rate: { count: true, perMs: true },
+};
+
+const scheduleOptions: KnownOptions<Schedule<never>> = {
+  ...workOptions,
+  cron: true,
+  timeZone: true,
+  everyMs: true,
+  catchUp: true,
+  overlap: true,
+  formerName: true,
+};
 
 /**
  * @internal Throws `invalid_argument` for invalid options. Cron expressions are checked later, when the
@@ -139,7 +156,7 @@ function planJob(label: string, handler: JobHandler<JobType, never>): ResolvedQu
   if ('formerName' in handler)
     refuse(`formerName of ${name} belongs to its type: defineJob(name, schema, { formerName }).`);
 
-  const work = planWork(name, handler, jobKeys);
+  const work = planWork(name, handler, jobOptions);
   if (groupConcurrency !== undefined && type.group === undefined)
     refuse(`groupConcurrency of ${name} needs a group: defineJob(name, schema, { group }).`);
 
@@ -168,7 +185,7 @@ function planJob(label: string, handler: JobHandler<JobType, never>): ResolvedQu
 function planSchedule(name: string, schedule: Schedule<never>): ResolvedQueueConfig {
   const { cron, timeZone, everyMs, catchUp = 'latest', overlap = 'wait', formerName = name } = schedule;
   checkJobName(formerName);
-  const work = planWork(name, schedule, scheduleKeys);
+  const work = planWork(name, schedule, scheduleOptions);
 
   const hasValidTiming =
     everyMs === undefined ? typeof cron === 'string' : (cron ?? timeZone) === undefined;
@@ -191,10 +208,9 @@ function planSchedule(name: string, schedule: Schedule<never>): ResolvedQueueCon
   };
 }
 
-function planWork(name: string, work: Work<never, never, AnyTables>, keys: readonly string[]) {
+function planWork(name: string, work: Work<never, never, AnyTables>, known: object) {
   checkJobName(name);
-  const [unknown] = unknownOptionMessages(name, work, keys);
-  if (unknown !== undefined) refuse(unknown);
+  checkOptions(name, work, known);
   checkHandlerOptions(name, work);
 
   const {

@@ -1,5 +1,6 @@
 import type { Host } from '../../foundation/host/index.ts';
 import type { Schema } from '../../foundation/schema/index.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import { type JobType, storedJobNameOf } from './job.ts';
@@ -16,11 +17,14 @@ export async function openJobs(
   return (await import('./open.ts')).openJobRuntime(options, scope, inputSchemas);
 }
 
+const jobOptions: KnownOptions<AnyJobOptions> = { jobs: true, schedules: true };
+
 /** Adds jobs and schedules to a service made with `defineService`. `implement` takes the same options. */
 export function withJobs<Ons, Tables = AnyTables>(
   definition: ServiceDefinition,
   given: JobOptions<Ons, ServiceContext<Tables>, Tables>,
 ): ServiceDefinition {
+  checkOptions('withJobs', given, jobOptions);
   const options = given as AnyJobOptions;
   planQueues(options);
 

@@ -1,6 +1,12 @@
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { alignedPeriodMs, type MessageDescription, type Timer } from '../../foundation/host/index.ts';
-import { drive, HoldfastError, unreachable } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  drive,
+  HoldfastError,
+  type KnownOptions,
+  unreachable,
+} from '../../foundation/std/index.ts';
 import type { CallResponse, Calls, Instance } from '../../network/calls/index.ts';
 import { CallContext, currentContext } from '../../network/calls/serving/index.ts';
 import type { ServiceContext } from '../service/index.ts';
@@ -62,6 +68,12 @@ interface Misdirected {
   readonly may_have_executed?: boolean;
 }
 
+const leaderClientOptions: KnownOptions<LeaderClientOptions> = {
+  label: true,
+  checkPath: true,
+  checkMs: true,
+};
+
 /**
  * Sends requests to whichever replica leads, and again to its successor after a failover. A follower responds
  * 421 with `{ leader: { address } | null }`, and a leader whose disk is full 507.
@@ -76,6 +88,7 @@ export class LeaderClient {
   #timer: Timer | undefined;
 
   constructor({ host, log, env, callsBy }: ServiceContext, options: LeaderClientOptions) {
+    checkOptions('LeaderClient', options, leaderClientOptions);
     this.#options = { ...options, host, log };
     this.#headers = keyHeaders(env.clusterKey);
     this.#calls = callsBy(this.#replicas);

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError, toAll } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions, toAll } from '../../foundation/std/index.ts';
 import { linkMagic } from '../../network/link/index.ts';
 import type { CausalStore, CausalStoreOptions, StoreEvent } from '../../storage/causal-store/index.ts';
 import type { JournalEvent } from '../../storage/journal/index.ts';
@@ -34,6 +34,21 @@ export type LogOptions = FatalOption &
   Pick<ReplicatedLogOptions, 'machine'> &
   Partial<Omit<ReplicatedLogOptions, Provided>>;
 
+const storeOptions: KnownOptions<StoreOptions> = {
+  name: true,
+  address: true,
+  members: true,
+  folder: true,
+  group: true,
+  causalWaitMs: true,
+  antiEntropyMs: true,
+  quotaBytes: true,
+  segmentBytes: true,
+  buffers: true,
+  watch: true,
+  onFatal: true,
+};
+
 /**
  * Opens a replica of a causal store in a service: on the service's port, with its logs, metrics and traces,
  * until it stops. Rejects with `failed_precondition` if the name is invalid, or the journal cannot be opened.
@@ -43,6 +58,7 @@ export async function openStore(
   context: ServiceContext,
   options: StoreOptions = {},
 ): Promise<CausalStore> {
+  checkOptions('openStore', options, storeOptions);
   const { openCausalStore } = await import('../../storage/causal-store/index.ts');
 
   const listed = options.address === undefined ? replicaMembershipOf(context) : undefined;
@@ -54,7 +70,8 @@ export async function openStore(
   const reportReadiness = createReadinessReporter(context);
   const observe = toAll(logCausalStoreEvents(context.log), countEvents(context.meter), reportReadiness);
   const name = options.name ?? context.name;
-  const all = { ...options, name, address: address ?? '', members: addresses, folder, observe };
+  const { onFatal: _onFatal, ...settings } = options;
+  const all = { ...settings, name, address: address ?? '', members: addresses, folder, observe };
 
   const store = await new Promise<CausalStore>((resolve, reject) =>
     openCausalStore({ ...all, ...providedBy(context, options) }, (opened) =>
@@ -93,12 +110,26 @@ function createReadinessReporter(context: ServiceContext): (event: StoreEvent | 
   };
 }
 
+const logOptions: KnownOptions<LogOptions> = {
+  machine: true,
+  id: true,
+  members: true,
+  folder: true,
+  onStatus: true,
+  segmentBytes: true,
+  buffers: true,
+  recallPatienceMs: true,
+  watch: true,
+  onFatal: true,
+};
+
 /** Opens a replica of a replicated log in a service, as `openStore` does for a causal store. */
 export async function openLog(
   app: FastifyInstance,
   context: ServiceContext,
   options: LogOptions,
 ): Promise<ReplicatedLog> {
+  checkOptions('openLog', options, logOptions);
   const { openReplicatedLog } = await import('../../storage/replicated-log/index.ts');
 
   const {
@@ -121,7 +152,8 @@ export async function openLog(
     context.setNotReady?.(journalProblem ?? (status.isReady ? undefined : status.problem));
     options.onStatus?.(status);
   };
-  const all = { ...options, id, members, folder, observe, onStatus };
+  const { onFatal: _onFatal, ...settings } = options;
+  const all = { ...settings, id, members, folder, observe, onStatus };
 
   const log = await new Promise<ReplicatedLog>((resolve, reject) =>
     openReplicatedLog({ ...all, ...providedBy(context, options) }, (opened) =>

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { currentTraceparent, instanceAt } from '../../network/calls/serving/index.ts';
 import type { LogStatus, Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
@@ -100,8 +100,10 @@ export async function replicate<State extends object, Command, Result, View, Que
 
   const newKey = (): string => Buffer.from(context.host.random.bytes(16)).toString('hex');
   return {
-    propose: (command, { key } = {}) =>
-      send({ method: 'POST', path, json: { command, key: key || newKey() } }),
+    async propose(command, options = {}) {
+      checkOptions('propose()', options, { key: true }, 'internal');
+      return send({ method: 'POST', path, json: { command, key: options.key || newKey() } });
+    },
     read: (query) => send({ method: 'PUT', path, json: { query } }),
   };
 }

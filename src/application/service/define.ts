@@ -1,6 +1,6 @@
 import type { FastifyInstance, onRequestHookHandler } from 'fastify';
 import type { Accept, Host } from '../../foundation/host/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import type { Logger, Meter } from '../../foundation/telemetry/index.ts';
 import type { Calls, Discovery } from '../../network/calls/index.ts';
 import type { GrpcService } from '../../network/grpc/index.ts';
@@ -9,6 +9,7 @@ import type { Allowed, AllowedCallers } from './access/callers.ts';
 import type { NotificationRelay } from './colocation.ts';
 import type { ErrorBody } from './errors.ts';
 import type { ServiceLimits } from './limits.ts';
+import { checkServiceOptions, serviceOptions } from './options/index.ts';
 import type { Addresses, DefaultAddresses, Upstreams } from './outbound/calls.ts';
 import type { Endpoint } from './requests/endpoints.ts';
 import type { AcceptWebSocket, DirectRoute, MakeFront } from './requests/front.ts';
@@ -152,6 +153,8 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly limits?: Partial<ServiceLimits> | undefined;
 }
 
+const definitionOptions: KnownOptions<ServiceDefinition> = { name: true, ...serviceOptions };
+
 /**
  * Defines a service of plain Fastify routes, without a contract. Most services use `implement`.
  *
@@ -170,5 +173,6 @@ export function defineService<Tables = AnyTables, Env extends VariablesSchema = 
     const text = `A service's name is lower-case letters, digits and dashes, not "${definition.name}".`;
     throw new HoldfastError('invalid_argument', text);
   }
+  checkServiceOptions(definition.name, definition, definitionOptions);
   return definition;
 }

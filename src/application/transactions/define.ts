@@ -1,9 +1,8 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { DecodedOutput, Json, Schema } from '../../foundation/schema/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import type { Abortable } from '../background/index.ts';
-import { unknownOptionMessages } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import {
   type ChildSagaOptions,
@@ -102,24 +101,37 @@ export type StepDefinition = { readonly name: string; readonly kind: Transaction
        * `formerName`.
        */
       readonly currentName: string;
-      /** Problems in the definition that do not stop the service from starting. */
-      readonly warnings: readonly string[];
     }
 >;
 
 type Duration<Context> = number | ((context: Context) => number);
 
-const stepOptions = [
-  'when',
-  'formerName',
-  'pivot',
-  'attemptsMax',
-  'backoffMs',
-  'backoffMsMax',
-  'timeoutMs',
-];
-const codeOptions = ['run', 'compensate', 'result', 'isRefusalConclusive', ...stepOptions];
-const remoteOptions = ['service', 'action', 'input', ...stepOptions];
+const stepOptions: KnownOptions<SagaStepOptions<never>> = {
+  when: true,
+  formerName: true,
+  pivot: true,
+  attemptsMax: true,
+  backoffMs: true,
+  backoffMsMax: true,
+  timeoutMs: true,
+};
+
+const codeOptions: KnownOptions<FunctionSagaStepOptions<never, unknown>> = {
+  run: true,
+  compensate: true,
+  result: true,
+  isRefusalConclusive: true,
+  ...stepOptions,
+};
+
+const participantOptions: KnownOptions<ParticipantCallOptions<never>> = {
+  service: true,
+  action: true,
+  input: true,
+  timeoutMs: true,
+};
+
+const remoteOptions = { ...participantOptions, ...stepOptions };
 
 declare const types: unique symbol;
 
@@ -175,7 +187,8 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     name: Name,
     step: FunctionSagaStepOptions<Given<Seen, Results, Context>, Result, Declared>,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
-    return this.#add({ ...step, name, kind: 'step', warnings: this.#unknown(name, step, codeOptions) });
+    this.#checkOptions(name, step, codeOptions);
+    return this.#add({ ...step, name, kind: 'step' });
   }
 
   /**
@@ -190,7 +203,8 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
       Declared
     >,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
-    return this.#add({ ...step, name, kind: 'local', warnings: this.#unknown(name, step, codeOptions) });
+    this.#checkOptions(name, step, codeOptions);
+    return this.#add({ ...step, name, kind: 'local' });
   }
 
   /** Adds an action of a participant, which takes effect exactly once and has its own compensation. */
@@ -199,16 +213,18 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     step: ParticipantCallOptions<Given<Seen, Results, Context>> &
       SagaStepOptions<Given<Seen, Results, Context>>,
   ): Saga<Input, With<Results, Name, unknown>, Context, Seen, Signals> {
-    return this.#add({ ...step, name, kind: 'remote', warnings: this.#unknown(name, step, remoteOptions) });
+    this.#checkOptions(name, step, remoteOptions);
+    return this.#add({ ...step, name, kind: 'remote' });
   }
 
   /** Adds a durable timer, in milliseconds. */
   sleep(
     name: string,
     waitMs: Duration<Given<Seen, Results, Context>>,
-    { formerName }: Pick<SagaStepOptions<never>, 'formerName'> = {},
+    options: Pick<SagaStepOptions<never>, 'formerName'> = {},
   ): Saga<Input, Results, Context, Seen, Signals> {
-    return this.#add({ name, kind: 'sleep', waitMs, formerName });
+    this.#checkOptions(name, options, { formerName: true });
+    return this.#add({ name, kind: 'sleep', waitMs, formerName: options.formerName });
   }
 
   /** Waits for the signal of this name. The result is its payload, or undefined after the timeout. */
@@ -227,8 +243,8 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     With<Signals, Name, Payload>
   > {
     const { timeoutMs = Number.POSITIVE_INFINITY, payload, formerName } = options;
-    const warnings = this.#unknown(name, options, ['timeoutMs', 'payload', 'formerName']);
-    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload, formerName, warnings });
+    this.#checkOptions(name, options, { timeoutMs: true, payload: true, formerName: true });
+    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload, formerName });
   }
 
   /** Runs a saga for each item. The result lists the children's results, in the order of the items. */
@@ -273,8 +289,8 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     return this.#add({ name, kind: 'children', children, formerName, ...(when && { when }) });
   }
 
-  #unknown(step: string, given: object, known: readonly string[]): string[] {
-    return unknownOptionMessages(`The step ${step} of ${this.name}`, given ?? {}, known);
+  #checkOptions<Options>(step: string, given: Options, known: NoInfer<KnownOptions<Options>>): void {
+    checkOptions(`The step ${step} of ${this.name}`, given, known);
   }
 
   #add(step: StepDefinition): Saga<Input, Any, Context, Seen, Any> {
@@ -319,6 +335,11 @@ export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
     )[];
   },
 ): TransactionDefinition<Input, Record<never, never>> {
+  checkOptions(`The transaction ${name}`, options, {
+    input: true,
+    participants: participantOptions,
+  } satisfies Record<keyof typeof options, unknown>);
+
   const steps = options.participants.map((each): StepDefinition => {
     const call = typeof each === 'string' ? { service: each } : each;
     return { action: name, ...call, name: call.service, kind: 'participant' };

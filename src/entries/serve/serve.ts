@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { type Api, type Client, createClient } from '../../application/api/index.ts';
 import type { Variables } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { createCalls } from '../../network/calls/index.ts';
 import {
@@ -44,6 +44,8 @@ export interface Served extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
+const serveOptions: KnownOptions<ServeOptions> = { folder: true, dataFolder: true, env: true };
+
 /**
  * Runs services in this process as `holdfast serve` does, but opens no port and handles no signal. `source`
  * is a config, the path of its file, or a list of services. Rejects if a service cannot start.
@@ -54,6 +56,7 @@ export interface Served extends AsyncDisposable {
  * app.post('/signup', () => holdfast.database('reports').enqueue(Welcome, { user: 'ada' }));
  */
 export async function serve(source: ProjectConfigSource, options: ServeOptions = {}): Promise<Served> {
+  checkOptions('serve', options, serveOptions);
   const project = await openProject(source, options.folder);
   const host = nodeHost({ faultsAllowed: false });
   const served = await MultiServiceProcess.start({

@@ -1,4 +1,5 @@
 import { type StartServicesOptions, TestServices } from '../../application/api/testing/services.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import { MultiServiceProcess, openProject, type ProjectConfigSource } from '../../servers/serve/index.ts';
 
 export interface StartServicesFromConfigOptions extends StartServicesOptions {
@@ -6,11 +7,18 @@ export interface StartServicesFromConfigOptions extends StartServicesOptions {
   readonly folder?: string | undefined;
 }
 
+const knownOptions: KnownOptions<StartServicesFromConfigOptions> = {
+  env: true,
+  database: true,
+  folder: true,
+};
+
 /** Runs a whole config as `holdfast serve` does, on free ports and with empty databases. */
 export async function startServicesFromConfig(
   source: ProjectConfigSource,
   options: StartServicesFromConfigOptions = {},
 ): Promise<TestServices> {
+  checkOptions('startServices', options, knownOptions);
   const project = await openProject(source, options.folder);
   const services = new TestServices(options, new Set());
 

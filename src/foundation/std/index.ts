@@ -34,6 +34,7 @@ export { repeatedInterruptMs } from './interrupts.ts';
 export { exactJsonTextOf, jsonOrUndefined } from './json.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
+export { checkOptions, type KnownOptions } from './options.ts';
 export {
   eventsPath,
   jobsPath,

@@ -21,7 +21,7 @@ export interface FetchInit extends RequestInit {
   readonly holdfast?: (ResponsePreferences & LastingResponse) | undefined;
 }
 
-interface LastingResponse {
+export interface LastingResponse {
   /** If true, `timeoutMs` stops applying once a streamed response body begins. */
   readonly mayLast?: boolean | undefined;
   /** @internal As in `RequestOptions`. */

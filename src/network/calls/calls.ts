@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Transport } from '@connectrpc/connect';
 import type { Dispatcher } from 'undici';
 import type { Clock } from '../../foundation/host/index.ts';
-import { callerHeader, HoldfastError } from '../../foundation/std/index.ts';
+import { callerHeader, checkOptions, HoldfastError } from '../../foundation/std/index.ts';
 import { addresseeHeader } from './addressee.ts';
 import type {
   CallPreferences,
@@ -36,12 +36,14 @@ import { limits } from './limits.ts';
 import { LinkConnections } from './link/connections.ts';
 import { LinkExchange } from './link/exchange.ts';
 import { linkOptionsOfRoutedRequest } from './link/routed-request.ts';
+import { callsOptions, requestOptions, transportOptions } from './options.ts';
 import type { UpstreamPolicy } from './policy.ts';
 import { checkPerCallLimits, checkUpstreamPolicies } from './policy-check.ts';
 import { attemptHeaderNames, mergeHeaders } from './propagation.ts';
 import { formatTraceparent } from './trace.ts';
 
 export function createCalls(options: CallsOptions): Calls {
+  checkOptions('createCalls', options, callsOptions);
   return new ProcessCalls(options);
 }
 
@@ -82,6 +84,8 @@ class ProcessCalls implements Calls, TransportCallStarter {
 
   request(service: string, options: RequestOptions): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
+      checkOptions('calls.request', options, requestOptions, 'internal');
+
       const { request, call } = this.#prepareHttp(service, options);
       const http = new HttpExchange(this.#pools, request, resolve, reject);
       const links = this.#links;
@@ -140,6 +144,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
   }
 
   transport(service: string, options: TransportOptions = {}): Transport {
+    checkOptions('calls.transport', options, transportOptions, 'internal');
     return this.#grpc.transport(this, service, options);
   }
 

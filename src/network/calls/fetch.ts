@@ -1,9 +1,10 @@
-import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
+import { authorityOf, checkOptions, HoldfastError } from '../../foundation/std/index.ts';
 import type { FetchInit, RequestOptions, TransportCallStarter } from './caller.ts';
 import { currentContext } from './context.ts';
 import { checkSubresourceIntegrity, toFetchResponse } from './fetch-response.ts';
 import type { RawFetchResponse } from './http/fetched.ts';
 import { limits } from './limits.ts';
+import { fetchOptions } from './options.ts';
 
 /** Makes one call. With `mayLast` its deadline does not apply to a streamed body. */
 type Send = (
@@ -40,6 +41,8 @@ export async function fetchFromService(
   }
 
   const { holdfast = {} } = init ?? {};
+  checkOptions('calls.fetch', { holdfast }, { holdfast: fetchOptions }, 'internal');
+
   const { signal } = request;
   try {
     let { method } = request;

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Clock } from '../../foundation/host/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import type { Gateways } from './gateways.ts';
 import { KeySource } from './key-source.ts';
 import type { PublicKeys } from './keys.ts';
@@ -21,12 +21,21 @@ export interface CredentialsOptions {
     | undefined;
 }
 
+const credentialsOptions: KnownOptions<CredentialsOptions> = {
+  service: true,
+  gateways: true,
+  clock: true,
+  tokens: { issuer: true, audience: true, keys: true },
+};
+
 /** Identifies the caller of a request by the identity that a gateway has signed for this service. */
 export class Credentials {
   readonly #identityTokens: TokenVerifier;
   readonly #tokens: TokenVerifier | undefined;
 
-  constructor({ service, gateways, clock, tokens }: CredentialsOptions) {
+  constructor(options: CredentialsOptions) {
+    checkOptions('Credentials', options, credentialsOptions);
+    const { service, gateways, clock, tokens } = options;
     this.#identityTokens = new TokenVerifier({
       issuer: 'gateway',
       audience: service,

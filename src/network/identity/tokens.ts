@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import { KeySource } from './key-source.ts';
 import type { PublicKeys } from './keys.ts';
 import { limits } from './limits.ts';
@@ -22,6 +22,8 @@ export interface TokensOptions {
   readonly audience?: string | undefined;
 }
 
+const tokensOptions: KnownOptions<TokensOptions> = { lifetimeMs: true, audience: true };
+
 /**
  * Issues and verifies the tokens of a service. Its instances share their keys in its database, and replace
  * them every week.
@@ -36,6 +38,7 @@ export class Tokens {
   #timer: Timer | undefined;
 
   static async open(context: TokenIssuerContext, options: TokensOptions = {}): Promise<Tokens> {
+    checkOptions('Tokens.open', options, tokensOptions);
     const { name: issuer, database, host, restoreId } = context;
     const { lifetimeMs = limits.tokenLifetimeMs, audience = 'gateway' } = options;
     if (!(lifetimeMs > 0 && Number.isFinite(lifetimeMs))) {

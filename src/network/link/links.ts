@@ -1,7 +1,14 @@
 import { createHmac } from 'node:crypto';
 import { acceptedClusterKeys } from '../../foundation/cluster-key/index.ts';
 import type { Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
-import { HoldfastError, ignore, must, type Observe } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  ignore,
+  type KnownOptions,
+  must,
+  type Observe,
+} from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
 import type { LinkHost } from './channel.ts';
 import {
@@ -45,6 +52,21 @@ export interface LinksOptions {
   readonly versions?: { readonly min: number; readonly max: number } | undefined;
 }
 
+const linksOptions: KnownOptions<LinksOptions> = {
+  host: true,
+  address: true,
+  session: true,
+  hello: true,
+  checkHello: true,
+  clusterKey: true,
+  listener: true,
+  limits: true,
+  observe: true,
+  describe: true,
+  prefaceFor: true,
+  versions: true,
+};
+
 /** The links of one process: at most one to each other process, regardless of which side dialled. */
 export class Links {
   readonly #options: LinksOptions;
@@ -59,6 +81,7 @@ export class Links {
 
   /** Throws `invalid_argument` for an invalid address, session or key. */
   constructor(options: LinksOptions) {
+    checkOptions('Links', options, linksOptions);
     const { host, address, session, clusterKey, listener, versions, hello } = options;
     parseAddress(address);
     this.#options = options;

@@ -3,7 +3,13 @@ import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
-import { decodeTextFile, describeError, didYouMean, HoldfastError } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  decodeTextFile,
+  describeError,
+  HoldfastError,
+  type KnownOptions,
+} from '../../foundation/std/index.ts';
 import {
   type DatabaseSchemaSource,
   nodeCommandsOf,
@@ -47,18 +53,19 @@ export interface NodeCommand extends ProgramOptions {
 
 export const simulatedRedisUrl = 'redis://redis.simulated:6379';
 
-const optionNames = [
-  'main',
-  'args',
-  'cwd',
-  'env',
-  'migrate',
-  'schema',
-  'database',
-  'openapi',
-  'requests',
-  'allowAddons',
-];
+const programOptions: KnownOptions<ProgramOptions> = {
+  main: true,
+  args: true,
+  cwd: true,
+  env: true,
+  migrate: true,
+  schema: true,
+  database: true,
+  openapi: true,
+  requests: true,
+  allowAddons: true,
+};
+
 const reservedNames = ['registry', 'gateway', 'redis'];
 const takesValue = /^(-r|--require|--import|--env-file(-if-exists)?)$/;
 
@@ -80,9 +87,7 @@ export function checkSimulatedProgramOptions(programs: Readonly<Record<string, P
     ) {
       refuse(`programs cannot have "${name}" as given. Write: programs: { app: { main: './server.js' } }`);
     }
-    const unknown = Object.keys(options).find((key) => !optionNames.includes(key));
-    if (unknown !== undefined)
-      refuse(`A program has no option ${unknown}.${didYouMean(unknown, optionNames)}`);
+    checkOptions('A program', options, programOptions);
 
     for (const key of ['args', 'allowAddons'] as const) {
       if (!Array.isArray(options[key] ?? []))

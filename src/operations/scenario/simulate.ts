@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import {
   AcceptEntrySchema,
   describeExplorationFailures,
@@ -15,6 +15,7 @@ import {
   type SimulateSummary,
   Simulation,
   SimulationFailure,
+  scenarioOptions,
   virtualizeNodeAndPlatform,
 } from '../../verification/simulate/index.ts';
 import { planSimulation, type SimulatedSystemOptions } from './plan.ts';
@@ -48,6 +49,25 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Simu
   readonly reportFolder?: string | undefined;
 }
 
+const simulateOptions: KnownOptions<SimulateOptions<unknown>> = {
+  ...scenarioOptions,
+  services: true,
+  config: true,
+  systems: true,
+  instances: true,
+  programs: true,
+  postgres: true,
+  redis: true,
+  seeds: true,
+  seed: true,
+  explore: true,
+  replay: true,
+  only: true,
+  strict: true,
+  budgetMs: true,
+  reportFolder: true,
+};
+
 /**
  * Runs services in this process on virtual time. Unless there is an invariant, it first explores them for
  * common bugs. It then runs each seed with the faults that the seed chooses. Rejects with a
@@ -55,6 +75,7 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Simu
  * does I/O that is not simulated.
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulateSummary> {
+  checkOptions('simulate', options, simulateOptions);
   const { seed: first = 1, explore, replay, only, budgetMs = Infinity } = options;
   const { seeds = options.seed === undefined ? undefined : 1 } = options;
   checkNumber('seed', first, 0, 2 ** 31);

@@ -1,6 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '../../foundation/host/index.ts';
-import { HoldfastError, ignore, type Observe } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  ignore,
+  type KnownOptions,
+  type Observe,
+} from '../../foundation/std/index.ts';
 import { CacheStore, type Loaded, type WaitingCacheReader } from './core/cache-store.ts';
 import type { CacheEvent } from './events.ts';
 
@@ -39,6 +45,8 @@ interface Waiting<Value> extends WaitingCacheReader {
   readonly done: (loaded: Loaded<Value>) => void;
 }
 
+const cacheOptions: KnownOptions<CacheOptions> = { clock: true, entriesMax: true, observe: true };
+
 /**
  * A read-through cache. It never returns a value that was overwritten before the read began, provided that an
  * `InvalidationFeed` or `invalidate` reports every change.
@@ -51,7 +59,9 @@ export class Cache<Value> {
   #misses = 0;
 
   /** Throws `invalid_argument` unless `entriesMax` is a whole number. */
-  constructor({ clock, entriesMax, observe = ignore }: CacheOptions) {
+  constructor(options: CacheOptions) {
+    checkOptions('Cache', options, cacheOptions);
+    const { clock, entriesMax, observe = ignore } = options;
     if (!Number.isSafeInteger(entriesMax) || entriesMax < 0) {
       throw new HoldfastError(
         'invalid_argument',

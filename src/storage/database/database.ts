@@ -1,6 +1,6 @@
 import { type ConnectionBuilder, Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import type { ConnectionOptions } from './connection.ts';
 import { TransactionConflictThrottle } from './contention.ts';
 import { type KyselyInstanceProps, kyselyPropsOf } from './dialect.ts';
@@ -111,6 +111,12 @@ export class Database<Tables> extends Kysely<Tables> {
    * or more than `stalenessMsMax` before it began.
    */
   replica(options: { readonly stalenessMsMax?: number } = {}): ReadonlyKysely<Tables> {
+    checkOptions(
+      'replica()',
+      options,
+      { stalenessMsMax: true } satisfies KnownOptions<typeof options>,
+      'internal',
+    );
     const { stalenessMsMax = 0 } = options;
     if (!(stalenessMsMax >= 0)) {
       throw new HoldfastError('internal', `stalenessMsMax must be 0 or more, not ${stalenessMsMax}.`);

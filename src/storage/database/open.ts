@@ -1,5 +1,10 @@
 import type { KyselyPlugin } from 'kysely';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  describeError,
+  HoldfastError,
+  type KnownOptions,
+} from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { Database } from './database.ts';
 import type { DatabaseEngine } from './engine.ts';
@@ -44,6 +49,22 @@ export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migration
   readonly schema?: { readonly owner: string; readonly migrations: Migrations<Tables> } | undefined;
 }
 
+const openOptions: KnownOptions<OpenOptions<AnyTables>> = {
+  host: true,
+  schema: { owner: true, migrations: true },
+  service: true,
+  plugins: true,
+  statementTimeoutMs: true,
+  poolSize: true,
+  slowQueryMs: true,
+  log: true,
+  meter: true,
+  onQuery: true,
+  connections: 'internal',
+  serviceMigrations: 'internal',
+  refusalIfNew: 'internal',
+};
+
 /**
  * Opens a database outside a service, for a script or a test. Rejects with `failed_precondition` if it cannot
  * be reached or migrated. The caller closes it with `destroy()`.
@@ -52,6 +73,7 @@ export async function openDatabase<Tables = AnyTables>(
   place: DatabasePlace,
   options: OpenOptions<Tables>,
 ): Promise<Database<Tables>> {
+  checkOptions('openDatabase', options, openOptions);
   let engine: DatabaseEngine | undefined;
   try {
     engine = await databaseEngineFactory.open(place, options);

@@ -1,6 +1,12 @@
 import { dirname } from 'node:path';
 import type { Clock, Disk, DiskFailure, DiskLock } from '../../foundation/host/index.ts';
-import { assert, ignore, type Observe } from '../../foundation/std/index.ts';
+import {
+  assert,
+  checkOptions,
+  ignore,
+  type KnownOptions,
+  type Observe,
+} from '../../foundation/std/index.ts';
 import type { Damage } from './damage.ts';
 import type { JournalEvent } from './events.ts';
 import { type Journal, OpenedJournal } from './journal.ts';
@@ -63,6 +69,19 @@ export type OpenFailure =
   | { readonly kind: 'newer'; readonly message: string }
   | { readonly kind: 'disk'; readonly message: string; readonly failure: DiskFailure };
 
+const journalOptions: KnownOptions<JournalOptions> = {
+  disk: true,
+  clock: true,
+  folder: true,
+  onDamage: true,
+  fatal: true,
+  isOnlyCopy: true,
+  segmentBytes: true,
+  olderSnapshots: true,
+  requiresLatestSnapshot: true,
+  observe: true,
+};
+
 /**
  * Opens the journal in a folder, passes its contents to `replay`, and calls `done`. After a failure, discard
  * what was replayed. On a full disk it opens, and refuses appends until there is space.
@@ -72,6 +91,7 @@ export function openJournal(
   replay: Replay,
   done: (outcome: OpenOutcome) => void,
 ): void {
+  checkOptions('openJournal', options, journalOptions);
   const { segmentBytes = limits.segmentBytes } = options;
   const isPossible = segmentBytes >= limits.segmentBytesMin && segmentBytes <= limits.segmentBytesMax;
   assert(Number.isInteger(segmentBytes) && isPossible, 'a segment has a possible size');

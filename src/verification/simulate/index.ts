@@ -28,7 +28,7 @@ export {
 export type { Caller } from './run/call.ts';
 export { createScenarioClient } from './run/client.ts';
 export type { SimulationPlan } from './run/plan.ts';
-export { defineScenario, type Scenario, type Simulated } from './run/scenario.ts';
+export { defineScenario, type Scenario, type Simulated, scenarioOptions } from './run/scenario.ts';
 export { unsimulatedReply } from './run/unsimulated.ts';
 export { type ExplorationShard, mergeExplorations } from './search/shards.ts';
 export type { PassingSeedResult } from './seeds/result.ts';

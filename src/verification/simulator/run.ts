@@ -1,4 +1,4 @@
-import { Prng } from '../../foundation/std/index.ts';
+import { checkOptions, type KnownOptions, Prng } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import type { Scenario, Subject } from './scenario.ts';
 import { createSimulation, type Simulation } from './simulation.ts';
@@ -52,8 +52,11 @@ export interface SeedsResult {
   readonly failures: readonly RunFailure[];
 }
 
+const runOptions: KnownOptions<RunOptions> = { transcriptLines: true };
+
 /** Runs a scenario with one seed. An exception from the scenario is returned as its failure, never thrown. */
 export function runScenario(scenario: Scenario, seed: number, options: RunOptions = {}): RunResult {
+  checkOptions('runScenario', options, runOptions);
   const chooseFaults = scenario.faults ?? ((prng: Prng) => swarm(prng));
   const simulation = createSimulation({
     seed,
@@ -83,16 +86,28 @@ export function runScenario(scenario: Scenario, seed: number, options: RunOption
   return { ok: false, ...figures, message, error, replay, transcript: simulation.transcript() };
 }
 
+const seedsOptions: KnownOptions<SeedsOptions> = {
+  seeds: true,
+  firstSeed: true,
+  twice: true,
+  failuresMax: true,
+  onRun: true,
+  transcriptLines: true,
+};
+
 /** Runs a scenario from many seeds. */
 export function runSeeds(scenario: Scenario, options: SeedsOptions): SeedsResult {
+  checkOptions('runSeeds', options, seedsOptions);
+  const { transcriptLines } = options;
   const failures: RunFailure[] = [];
   const firstSeed = options.firstSeed ?? 1;
   let runs = 0;
   let events = 0;
 
   for (let seed = firstSeed; seed < firstSeed + options.seeds; seed++) {
-    let result = runScenario(scenario, seed, options);
-    if (options.twice === true) result = compared(result, runScenario(scenario, seed, options), scenario);
+    let result = runScenario(scenario, seed, { transcriptLines });
+    if (options.twice === true)
+      result = compared(result, runScenario(scenario, seed, { transcriptLines }), scenario);
     runs++;
     events += result.events;
     options.onRun?.(result);

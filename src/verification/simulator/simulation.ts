@@ -1,5 +1,5 @@
 import type { Timer } from '../../foundation/host/index.ts';
-import { assert, must, Prng } from '../../foundation/std/index.ts';
+import { assert, checkOptions, type KnownOptions, must, Prng } from '../../foundation/std/index.ts';
 import { describeMessage } from './describe.ts';
 import { SimulatedHost } from './host.ts';
 import { FaultInjector } from './injector.ts';
@@ -248,6 +248,14 @@ export class Simulation {
   }
 }
 
+const simulationOptions: KnownOptions<SimulationOptions> = {
+  seed: true,
+  profile: true,
+  transcriptLines: true,
+  describe: true,
+};
+
 export function createSimulation(options: SimulationOptions): Simulation {
+  checkOptions('createSimulation', options, simulationOptions);
   return new Simulation(options);
 }

@@ -1,4 +1,4 @@
-import type { Prng } from '../../foundation/std/index.ts';
+import { checkOptions, type KnownOptions, type Prng } from '../../foundation/std/index.ts';
 import { calm, calmSchedule, type FaultProfile } from './profile.ts';
 
 export const faultKinds = [
@@ -37,11 +37,14 @@ export interface SwarmOptions {
   readonly damagedHostsMax?: number | undefined;
 }
 
+const swarmOptions: KnownOptions<SwarmOptions> = { kinds: true, downHostsMax: true, damagedHostsMax: true };
+
 /**
  * Chooses the faults of one run: a random half of the kinds, each at a random rate. Swarm testing (Groce et
  * al., 2012): runs that leave some faults out reach states that runs with all of them never do.
  */
 export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
+  checkOptions('swarm', options, swarmOptions);
   const allowed = new Set<FaultKind>(options.kinds ?? faultKinds);
   // A random number is drawn for every kind, allowed or not, so that excluding one kind does not change the
   // others.

@@ -1,4 +1,4 @@
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../../foundation/std/index.ts';
 import { type Api, isRedirect } from '../contract.ts';
 import { browserRetryLimits } from '../limits.ts';
 import { type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
@@ -6,6 +6,7 @@ import {
   type ApiClientRequest,
   type ApiClientResponse,
   clientMethodsOf,
+  fetchCallOptions,
   fromFetchResponse,
 } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
@@ -25,8 +26,16 @@ export interface FetchClientOptions {
 
 export type FetchClient<A extends Api> = ClientOf<A, FetchCallOptions>;
 
+const clientOptions: KnownOptions<FetchClientOptions> = {
+  baseUrl: true,
+  headers: true,
+  credentials: true,
+  fetch: true,
+};
+
 /** Creates a typed client that uses `fetch`. It retries a request that fails in transit, if that is safe. */
 export function createFetchClient<A extends Api>(api: A, given: FetchClientOptions = {}): FetchClient<A> {
+  checkOptions('createClient', given, clientOptions);
   const { baseUrl = '', headers: common, credentials = 'same-origin', fetch: request = fetch } = given;
 
   const send = async (
@@ -37,11 +46,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
     const { method, isRetryable, operation } = binding;
     const { signal, file, timeoutMs = operation.timeoutMs } = options;
 
-    const headers = new Headers(json === undefined ? {} : { 'content-type': 'application/json' });
-    const commonHeaders = typeof common === 'function' ? await common() : common;
-    for (const [name, value] of Object.entries({ ...commonHeaders, ...outgoing.headers })) {
-      if (value !== undefined) headers.set(name, value);
-    }
+    const headers = headersOf(outgoing, typeof common === 'function' ? await common() : common);
 
     const redirect = [operation.status ?? 0].flat().find(isRedirect);
     const isKeyed = operation.idempotencyKey || operation.idempotent === 'keyed';
@@ -94,7 +99,18 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
     }
   };
 
-  return clientMethodsOf(api, { send, pause, urlCheck }) as FetchClient<A>;
+  return clientMethodsOf(api, { knownOptions: fetchCallOptions, send, pause, urlCheck }) as FetchClient<A>;
+}
+
+function headersOf(
+  { json, headers: own }: ApiClientRequest,
+  common: object | undefined,
+): globalThis.Headers {
+  const headers = new Headers(json === undefined ? {} : { 'content-type': 'application/json' });
+  for (const [name, value] of Object.entries({ ...common, ...own })) {
+    if (value !== undefined) headers.set(name, value);
+  }
+  return headers;
 }
 
 /** A field is safe to send as URL text if its schema names exactly one type, and the value has that type. */

@@ -1,5 +1,10 @@
 import { decodeOutput } from '../../../foundation/schema/index.ts';
-import { envelopeType, HoldfastError } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  envelopeType,
+  HoldfastError,
+  type KnownOptions,
+} from '../../../foundation/std/index.ts';
 import type { Binding } from '../contract.ts';
 import { ApiError, type CalledApi, errorFromResponse } from '../errors.ts';
 import { toUrlParameterText } from '../url.ts';
@@ -25,8 +30,18 @@ export interface ApiClientResponse {
   json(): unknown;
 }
 
+export const fetchCallOptions: KnownOptions<FetchCallOptions> = {
+  signal: true,
+  timeoutMs: true,
+  headers: true,
+  idempotencyKey: true,
+  after: true,
+  file: true,
+};
+
 /** How requests are sent. The client of a service and the client of a browser each have their own. */
 export interface ApiClientTransport<Options> extends LossyEncodingCheck {
+  readonly knownOptions: KnownOptions<Options>;
   send(request: ApiClientRequest, options: Options | undefined): Promise<ApiClientResponse>;
   pause(delayMs: number): Promise<unknown>;
 }
@@ -67,6 +82,7 @@ function methodOf<Options extends FetchCallOptions>(
   transport: ApiClientTransport<Options>,
 ): object {
   const { operation } = binding;
+  const subject = `A call of ${api.name}.${binding.name}`;
   const write = createApiRequestEncoder(binding, api.bindings, transport);
 
   const open = async (
@@ -74,6 +90,8 @@ function methodOf<Options extends FetchCallOptions>(
     options?: Options,
     after = options?.after,
   ): Promise<ApiClientResponse> => {
+    checkOptions(subject, options, transport.knownOptions, 'internal');
+
     const hasKeyHeader = operation.idempotencyKey === 'header';
     const idempotencyKey = hasKeyHeader ? (options?.idempotencyKey ?? newKey()) : undefined;
     const headers = headersOf(options, idempotencyKey, after);
@@ -83,14 +101,7 @@ function methodOf<Options extends FetchCallOptions>(
 
     const isSuccess = received.status < 300 || [operation.status].flat().includes(received.status);
     if (isSuccess) return received;
-
-    let body: unknown;
-    try {
-      body = await received.json();
-    } catch {
-      // A proxy's error page is not JSON, so the error is made from the status alone.
-    }
-    throw await errorFromResponse(api, binding, body, received);
+    throw await errorFromResponse(api, binding, await errorBodyOf(received), received);
   };
 
   if (operation.stream) {
@@ -129,6 +140,15 @@ function methodOf<Options extends FetchCallOptions>(
   };
 
   return Object.assign(call, { result, response });
+}
+
+async function errorBodyOf(received: ApiClientResponse): Promise<unknown> {
+  try {
+    return await received.json();
+  } catch {
+    // A proxy's error page is not JSON, so the error is made from the status alone.
+    return undefined;
+  }
 }
 
 function headersOf(

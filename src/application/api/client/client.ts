@@ -5,7 +5,7 @@ import {
   toJson,
   validateJson,
 } from '../../../foundation/schema/index.ts';
-import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import { HoldfastError, type KnownOptions, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
 import type { CalledApi } from '../errors.ts';
@@ -17,6 +17,7 @@ import {
   type ApiClientRequest,
   type ApiClientResponse,
   clientMethodsOf,
+  fetchCallOptions,
   fromFetchResponse,
 } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
@@ -38,6 +39,18 @@ export type Clients<Uses extends Readonly<Record<string, Api>>> = {
   readonly [Name in keyof Uses]: Client<Uses[Name]>;
 };
 
+const callOptions: KnownOptions<CallOptions> = {
+  ...fetchCallOptions,
+  user: true,
+  cookies: true,
+  attemptTimeoutMs: true,
+  idempotent: true,
+  isKeyed: 'internal',
+  key: true,
+  hedge: true,
+  responseBytesMax: true,
+};
+
 /**
  * Creates a typed client. Internal operations, and calls on behalf of a user, need `clusterKey`. Streams and
  * files need `fetch`, a function like `calls.fetch`.
@@ -52,12 +65,13 @@ export function createClient<A extends Api>(
     const { binding, path, json, idempotencyKey } = request;
     const { name, method, operation } = binding;
     const { timeoutMs = operation.timeoutMs } = options;
-    const user = options.user && encodeUser(api, options.user);
+    const { user: caller, cookies, file, after: _after, idempotencyKey: _key, ...preferences } = options;
+    const user = caller && encodeUser(api, caller);
 
     // Object spread is avoided here, because adding fields to a spread copy makes V8 create a hidden class
     // for each call.
     const headers: Record<string, string> = Object.assign({}, request.headers);
-    if (options.cookies !== undefined) headers.cookie = encodeCookies(options.cookies);
+    if (cookies !== undefined) headers.cookie = encodeCookies(cookies);
     if (user !== undefined) headers[userHeader] = user;
 
     if (clusterKey !== undefined) {
@@ -82,20 +96,27 @@ export function createClient<A extends Api>(
     const settings = {
       isKeyed,
       defaultTimeoutMs: limits.callTimeoutMs,
-      ...options,
+      ...preferences,
       idempotent: isKeyed || declaredIdempotent,
       ...contractTimeouts,
     };
-    if (needsHttpTransport(operation)) return sendWithFetch(api, fetch, { ...request, headers }, settings);
+    if (needsHttpTransport(operation))
+      return sendWithFetch(api, fetch, { ...request, headers }, { ...settings, file });
 
-    const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
+    const needsHttp = (options.headers ?? cookies ?? options.responseBytesMax) !== undefined;
     const link = needsHttp ? undefined : { route: `${method} ${binding.path}`, user, idempotencyKey };
     return send(api.name, Object.assign(settings, { method, path, json, headers, link }));
   };
 
   const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
   const called: CalledApi = { ...api, isOwn: true };
-  const methods = clientMethodsOf(called, { send: transport, pause, acceptsLossy, urlCheck });
+  const methods = clientMethodsOf(called, {
+    knownOptions: callOptions,
+    send: transport,
+    pause,
+    acceptsLossy,
+    urlCheck,
+  });
   return withTransformGuards(api, methods) as Client<A>;
 }
 

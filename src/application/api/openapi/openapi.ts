@@ -1,4 +1,9 @@
-import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  type KnownOptions,
+  keyHeader,
+} from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
 import { OpenApiComponents } from './components.ts';
 import { errorResponseJsonSchema, type OpenApiSchemaRegistrar } from './fragments.ts';
@@ -43,8 +48,11 @@ function securityOf(api: Api, { isPublic, auth }: Binding): object[] {
   return auth === 'optional' ? [{}, ...requirements] : requirements;
 }
 
+const openApiOptions: KnownOptions<OpenApiOptions> = { title: true, version: true, internal: true };
+
 /** Describes APIs as OpenAPI 3.1. Throws `invalid_argument` if a JSON Schema is missing or routes clash. */
 export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Record<string, unknown> {
+  checkOptions('openApi', options, openApiOptions);
   const { title = apis.map(({ name }) => name).join(', '), version = '0.0.0', internal = false } = options;
   const components = new OpenApiComponents({ Error: errorResponseJsonSchema });
 

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseCookie, type SerializeOptions, stringifySetCookie } from 'cookie';
 import { inProcessPeerOf, withInProcessPeer } from '../../../foundation/local-sockets/index.ts';
+import { checkOptions, type KnownOptions } from '../../../foundation/std/index.ts';
 import { callerOf } from '../../../foundation/tls/index.ts';
 import type { EndpointHeaders, EndpointRequest } from '../../service/index.ts';
 import { isRedirect, type Operation } from '../contract.ts';
@@ -86,6 +87,18 @@ export function operationRequestOf(
 const reservedHeaders =
   /^(content-(length|type|encoding)|transfer-encoding|trailer|connection|x-holdfast-.*)$/;
 
+const cookieOptions: KnownOptions<CookieOptions> = {
+  maxAge: true,
+  expires: true,
+  domain: true,
+  path: true,
+  httpOnly: true,
+  secure: true,
+  partitioned: true,
+  priority: true,
+  sameSite: true,
+};
+
 /**
  * Collects the status and headers of a response. An invalid status or header throws, which results in a
  * server error.
@@ -131,6 +144,7 @@ export class ResponseBuilder implements OperationResponse {
   }
 
   cookie(name: string, value: string, options: CookieOptions = {}): void {
+    checkOptions(`The cookie ${name}`, options, cookieOptions, 'internal');
     // An option that is undefined, null or empty must not override its default.
     const given: CookieOptions = Object.fromEntries(
       Object.entries(options).filter(([, each]) => (each ?? '') !== ''),

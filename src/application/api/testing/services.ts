@@ -4,7 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type Host } from '../../../foundation/host/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { HoldfastError, ignore, keyHeader, transactionsPath } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  ignore,
+  type KnownOptions,
+  keyHeader,
+  transactionsPath,
+} from '../../../foundation/std/index.ts';
 import {
   type Calls,
   createCalls,
@@ -35,11 +42,14 @@ export interface StartServicesOptions {
   readonly database?: (() => Promise<TestPlace>) | undefined;
 }
 
+const startServicesOptions: KnownOptions<StartServicesOptions> = { env: true, database: true };
+
 /** Starts services on free ports. A definition that is listed twice gets two instances with one database. */
 export async function startServices(
   definitions: readonly ServiceDefinition[],
   options: StartServicesOptions = {},
 ): Promise<TestServices> {
+  checkOptions('startServices', options, startServicesOptions);
   const services = new TestServices(options, new Set(definitions.map(({ name }) => name)));
   try {
     for (const definition of definitions) await services.start(definition);

@@ -11,17 +11,16 @@ export const SoldEvent = defineEvent('shop.sold', z.int());
 const Shop = defineApi('shop', { begin: { output: z.string() } });
 
 /** Starts a service whose `begin` makes a job, a consumer and a step each call `work(kind, context)`. */
-export async function startBackgroundWorkService(work, { database, mistake, poolSize, options } = {}) {
-  const warnings = [];
+export async function startBackgroundWorkService(work, { database, poolSize, options } = {}) {
   const saga = defineSaga('sale')
-    .step('first', { run: (context) => work('step', context), ...options, ...mistake })
+    .step('first', { run: (context) => work('step', context), ...options })
     .local('second', { run() {} });
   const service = implement(Shop, {
     database: { migrations: [], poolSize },
     publishes: [SoldEvent],
     jobs: { work: { on: BackgroundTestJob, effect: (_, context) => work('job', context), ...options } },
     consumers: {
-      work: { on: SoldEvent, effect: (_, context) => work('consumer', context), ...options, ...mistake },
+      work: { on: SoldEvent, effect: (_, context) => work('consumer', context), ...options },
     },
     sagas: { saga },
     handlers: {
@@ -32,11 +31,10 @@ export async function startBackgroundWorkService(work, { database, mistake, pool
       },
     },
   });
-  const warn = (line) => warnings.push(line);
   const http = (server, context) =>
-    service.http(server, { ...context, log: { ...context.log, info() {}, warn } });
+    service.http(server, { ...context, log: { ...context.log, info() {}, warn() {} } });
 
   const app = await startServices([{ ...service, http }], { database });
   onTestFinished(() => app.stop());
-  return { app, warnings, begin: () => app.client(Shop).begin() };
+  return { app, begin: () => app.client(Shop).begin() };
 }

@@ -29,11 +29,11 @@ export class ServiceDatabase {
     }
     const { openServiceDatabase, restoreIdOf } = await import('./open.ts');
     const { host, log, meter, env } = context;
-    const schema = { owner: name, migrations: declared.migrations };
+    const { migrations, ...settings } = declared;
     const options = {
-      ...declared,
-      schema,
-      serviceMigrations: declared.migrations,
+      ...settings,
+      schema: { owner: name, migrations },
+      serviceMigrations: migrations,
       host,
       log,
       meter,

@@ -1,5 +1,6 @@
 /** The steps that run other sagas: `each`, `repeat` and `child`. */
-import { checkWholeNumber, throwInvalidDefinition, unknownOptionMessages } from '../../background/index.ts';
+import { checkOptions, type KnownOptions } from '../../../foundation/std/index.ts';
+import { checkWholeNumber, throwInvalidDefinition } from '../../background/index.ts';
 import type { Failure } from '../core/record.ts';
 import type { SagaStepOptions, TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -66,13 +67,19 @@ export interface ChildSagaStepConfig {
   readonly collectFailures?: boolean | undefined;
 }
 
-const ownOptions = {
-  each: ['items', 'concurrency', 'collectFailures'],
-  repeat: ['input', 'until'],
-  child: ['input'],
+const sharedOptions: KnownOptions<ChildrenOptions<never, never, never>> = {
+  saga: true,
+  when: true,
+  formerName: true,
+};
+
+const optionsByMethod = {
+  each: { ...sharedOptions, items: true, concurrency: true, collectFailures: true },
+  repeat: { ...sharedOptions, input: true, until: true },
+  child: { ...sharedOptions, input: true },
 } as const;
 
-export type ChildSagaStepKind = keyof typeof ownOptions;
+export type ChildSagaStepKind = keyof typeof optionsByMethod;
 
 /** Validates the options of a step that runs child sagas. Throws `invalid_argument` if they are invalid. */
 export function checkChildSagaStepConfig(
@@ -80,13 +87,7 @@ export function checkChildSagaStepConfig(
   method: ChildSagaStepKind,
   plan: ChildSagaStepConfig,
 ): void {
-  const [unknown] = unknownOptionMessages(subject, plan ?? {}, [
-    'saga',
-    ...ownOptions[method],
-    'when',
-    'formerName',
-  ]);
-  if (unknown !== undefined) throwInvalidDefinition(unknown);
+  checkOptions(subject, plan, optionsByMethod[method]);
   if (plan?.saga?.kind !== 'saga') throwInvalidDefinition(`${subject} needs a saga from defineSaga.`);
 
   const required = {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { withSchemaDefaults } from '../../../foundation/schema/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
@@ -85,6 +85,13 @@ export interface TransactionClient<Input, Results, Signals = unknown> {
   status(id: string): Promise<TransactionDetails>;
 }
 
+const txOptions: KnownOptions<WithinTransactionOptions> = { tx: true };
+
+const startOptions: KnownOptions<StartOptions> = { key: true, tx: true, startedBy: true };
+
+const waitOptions: KnownOptions<WaitOptions<never>> = { until: true, timeoutMs: true };
+const runOptions = { ...startOptions, ...waitOptions };
+
 /** One instance's access to the transactions of its service. */
 export class TransactionCoordinator {
   readonly log: TransactionLog;
@@ -135,14 +142,23 @@ export class TransactionCoordinator {
     };
 
     return {
-      start: async (input, options = {}) => (await this.#start(definition, input, options)).id,
-      wait: async (id, options = {}) => wait(await get(id), options),
+      start: async (input, options = {}) => {
+        checkOptions('start()', options, startOptions, 'internal');
+        return (await this.#start(definition, input, options)).id;
+      },
+      wait: async (id, options = {}) => {
+        checkOptions('wait()', options, waitOptions, 'internal');
+        return wait(await get(id), options);
+      },
       run: async (input, options: StartOptions & WaitOptions<Record<string, unknown>> = {}) => {
+        checkOptions('run()', options, runOptions, 'internal');
         if (options.tx !== undefined)
           throw transactionApiMisuseError('run() cannot wait inside a transaction: use start().');
         return wait(await this.#start(definition, input, options), options);
       },
-      signal: async (id, name, given, { tx } = {}) => {
+      signal: async (id, name, given, options = {}) => {
+        checkOptions('signal()', options, txOptions, 'internal');
+        const { tx } = options;
         const storedName = storedStepNameOf(definition, name);
         const schema = definition.steps.find((step) => step.name === storedName)?.payload;
         const payload = (await toStorableValue(schema, given, `The signal ${name}`)) ?? null;
@@ -152,7 +168,11 @@ export class TransactionCoordinator {
           throw new HoldfastError('invalid_argument', `The transaction ${id} waits for no signal ${name}.`);
         });
       },
-      cancel: async (id, { tx } = {}) => this.#request(await get(id, tx), tx, cancelTransactionRecord),
+      cancel: async (id, options = {}) => {
+        checkOptions('cancel()', options, txOptions, 'internal');
+        const { tx } = options;
+        return this.#request(await get(id, tx), tx, cancelTransactionRecord);
+      },
       status: async (id) => this.details(await get(id)),
     };
   }

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../../foundation/std/index.ts';
 import { describeCurrentResponse } from '../../../network/calls/serving/index.ts';
 import {
   addEndpoints,
@@ -74,12 +74,15 @@ export function serveTransactionCoordinator<Definitions>(
   return prepared;
 }
 
+const coordinatorOptions: KnownOptions<CoordinatorOptions> = { retentionMs: true, onStuckCount: true };
+
 /** @internal */
 export async function prepareCoordinator<Definitions extends TransactionDefinitions>(
   context: ServiceContext,
   definitions: Definitions,
   options: CoordinatorOptions = {},
 ): Promise<PreparedTransactionCoordinator<Definitions>> {
+  checkOptions('openCoordinator', options, coordinatorOptions);
   const byName = new Map<string, TransactionDefinition>();
   // Iterating a Set also visits the entries that are added during the loop, so the children of child sagas
   // are found too.
@@ -95,9 +98,8 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
     }
     byName.set(name, definition);
 
-    for (const { service, warnings = [] } of steps) {
+    for (const { service } of steps) {
       if (service !== undefined) context.calls.prepare(service);
-      for (const warning of warnings) context.log.warn(warning);
     }
   }
   if (!((options.retentionMs ?? 1) > 0 && Number.isFinite(options.retentionMs ?? 1))) {

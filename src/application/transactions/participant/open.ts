@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError, ignore } from '../../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, ignore, type KnownOptions } from '../../../foundation/std/index.ts';
 import {
   describeCurrentResponse,
   noteStateOfCurrentResponse,
@@ -60,6 +60,17 @@ export async function prepareParticipant(
   return { guard: locks, serve: (actions) => serve(context, locks, actions) };
 }
 
+const actionOptions: KnownOptions<Action> = {
+  input: true,
+  keys: true,
+  run: true,
+  compensate: true,
+  prepare: true,
+  commit: true,
+  abort: true,
+  after: true,
+};
+
 function serve(
   context: ServiceContext,
   locks: ParticipantLocks,
@@ -67,7 +78,10 @@ function serve(
 ): ServedParticipant {
   const { name } = context;
   const byName = new Map(Object.entries(actions));
-  for (const [action, { run, commit, input }] of byName) {
+  for (const [action, definition] of byName) {
+    checkOptions(`The action ${action} of ${name}`, definition, actionOptions);
+
+    const { run, commit, input } = definition;
     if ('keepsDates' in Object(input)) {
       const text = `The action ${action} gets dates as strings: remove withDates from its input.`;
       throw new HoldfastError('invalid_argument', text);

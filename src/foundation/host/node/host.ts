@@ -1,3 +1,4 @@
+import { checkOptions, type KnownOptions } from '../../std/index.ts';
 import { Faults } from '../faults.ts';
 import type { Host } from '../host.ts';
 import { MessageRecord } from '../message-record.ts';
@@ -13,8 +14,11 @@ export interface NodeHostOptions {
   readonly alignsPeriods?: boolean | undefined;
 }
 
+const nodeHostOptions: KnownOptions<NodeHostOptions> = { faultsAllowed: true, alignsPeriods: true };
+
 /** Returns the real host, for composition roots: this machine's clock, randomness, network and disk. */
 export function nodeHost(options: NodeHostOptions): Host {
+  checkOptions('nodeHost', options, nodeHostOptions);
   const faults = new Faults({ allowed: options.faultsAllowed });
   const clock = new NodeClock(faults, options.alignsPeriods ?? true);
   const random = new NodeRandom();

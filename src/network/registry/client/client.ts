@@ -1,5 +1,11 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { HoldfastError, ignore, type Observe } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  ignore,
+  type KnownOptions,
+  type Observe,
+} from '../../../foundation/std/index.ts';
 import type { Discovery, DiscoveryView, Instance, InstanceState } from '../../calls/index.ts';
 import { Sequence } from '../core/sequence.ts';
 import type { RegistryEvent } from '../events.ts';
@@ -49,8 +55,18 @@ export interface Announcement {
   withdraw(done: (confirmed: boolean) => void): void;
 }
 
+const clientOptions: KnownOptions<RegistryClientOptions> = {
+  host: true,
+  registries: true,
+  key: true,
+  observe: true,
+  confirmBeats: true,
+  transport: true,
+};
+
 /** Creates a client of one or more registries. Throws `invalid_argument` for an invalid address or name. */
 export function createRegistryClient(options: RegistryClientOptions): RegistryClient {
+  checkOptions('createRegistryClient', options, clientOptions);
   const registries = options.registries.map(registryAddress);
   if (registries.length === 0) throw new HoldfastError('invalid_argument', 'Name at least one registry.');
   const { host, key, confirmBeats } = options;

@@ -1,8 +1,10 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import {
+  checkOptions,
   exactJsonTextOf,
   HashRing,
   HoldfastError,
+  type KnownOptions,
   must,
   type Observe,
 } from '../../../foundation/std/index.ts';
@@ -35,6 +37,16 @@ export type DistributedCacheEvent =
   | ShardEvent
   | { readonly type: 'hit' | 'miss' | 'stored'; readonly key: string };
 
+const cacheOptions: KnownOptions<DistributedCacheOptions<unknown>> = {
+  name: true,
+  clock: true,
+  ttlMs: true,
+  redis: true,
+  shards: true,
+  isCurrent: true,
+  observe: true,
+};
+
 /**
  * A cache of JSON values that all instances of a service share. A shard that fails costs misses, not errors.
  *
@@ -55,6 +67,7 @@ export class DistributedCache<Value> {
 
   /** Succeeds even if Redis is down. Throws `invalid_argument` for a malformed URL or time to live. */
   static async open<Value>(options: DistributedCacheOptions<Value>): Promise<DistributedCache<Value>> {
+    checkOptions('DistributedCache.open', options, cacheOptions);
     const { name, clock, ttlMs, redis = [] } = options;
     if (!Number.isSafeInteger(ttlMs) || ttlMs < 1) {
       throw new HoldfastError('invalid_argument', `ttlMs must be a positive integer, not ${ttlMs}.`);

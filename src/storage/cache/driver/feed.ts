@@ -1,5 +1,13 @@
 import { alignedPeriodMs, type Clock, type Timer } from '../../../foundation/host/index.ts';
-import { drive, ignore, MalformedBytes, type Observe, unreachable } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  drive,
+  ignore,
+  type KnownOptions,
+  MalformedBytes,
+  type Observe,
+  unreachable,
+} from '../../../foundation/std/index.ts';
 import { type Link, type LinkHost, Links } from '../../../network/link/index.ts';
 import type { Cache } from '../cache.ts';
 import {
@@ -29,6 +37,17 @@ export interface InvalidationFeedOptions {
   readonly observe?: Observe<FeedEvent> | undefined;
 }
 
+const feedOptions: KnownOptions<InvalidationFeedOptions> = {
+  host: true,
+  address: true,
+  source: true,
+  session: true,
+  clusterKey: true,
+  cache: true,
+  onInvalidated: true,
+  observe: true,
+};
+
 /**
  * Applies a source's invalidations to a cache. While its lease is expired, the source no longer waits for it,
  * so the cache is bypassed.
@@ -47,6 +66,7 @@ export class InvalidationFeed {
   #isClosed = false;
 
   constructor(options: InvalidationFeedOptions) {
+    checkOptions('InvalidationFeed', options, feedOptions);
     const { host, address, session, clusterKey, source, cache, observe = ignore } = options;
     this.#options = options;
     this.#clock = host.clock;

@@ -1,7 +1,9 @@
 import type { Clock, Connection, ConnectionHandlers, Timer } from '../../../foundation/host/index.ts';
 import {
+  checkOptions,
   drive,
   ignore,
+  type KnownOptions,
   MalformedBytes,
   must,
   type Observe,
@@ -28,6 +30,14 @@ export interface InvalidationSourceOptions {
   readonly observe?: Observe<SourceEvent> | undefined;
 }
 
+const sourceOptions: KnownOptions<InvalidationSourceOptions> = {
+  host: true,
+  address: true,
+  session: true,
+  clusterKey: true,
+  observe: true,
+};
+
 /**
  * Sends invalidations from the origin to every subscribed cache. After a start, the first one is delayed by
  * up to `leaseMs`, because leases of the previous incarnation may still be valid.
@@ -45,6 +55,7 @@ export class InvalidationSource {
   #onClosed: (() => void) | undefined;
 
   constructor(options: InvalidationSourceOptions) {
+    checkOptions('InvalidationSource', options, sourceOptions);
     const { host, address, session, clusterKey, observe = ignore } = options;
     this.#clock = host.clock;
     this.#observe = observe;

@@ -1,5 +1,11 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { ignore, MalformedBytes, type Observe } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  ignore,
+  type KnownOptions,
+  MalformedBytes,
+  type Observe,
+} from '../../../foundation/std/index.ts';
 import { type HandleTraced, MessageTraces } from '../../../network/link/index.ts';
 import {
   type Damage,
@@ -60,8 +66,28 @@ export type OpenedStore =
     }
   | { readonly ok: false; readonly message: string };
 
+const causalStoreOptions: KnownOptions<CausalStoreOptions> = {
+  host: true,
+  address: true,
+  members: true,
+  name: true,
+  folder: true,
+  clusterKey: true,
+  group: true,
+  causalWaitMs: true,
+  antiEntropyMs: true,
+  quotaBytes: true,
+  segmentBytes: true,
+  buffers: true,
+  fatal: true,
+  observe: true,
+  handleTraced: true,
+  watch: true,
+};
+
 /** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
 export function openCausalStore(options: CausalStoreOptions, done: (opened: OpenedStore) => void): void {
+  checkOptions('openCausalStore', options, causalStoreOptions);
   const { host, folder, observe = ignore } = options;
   const nameProblem = problemOfStoreName(options.name);
   if (nameProblem !== undefined) {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Transaction } from 'kysely';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { checkOptions, HoldfastError, type KnownOptions } from '../../../foundation/std/index.ts';
 import { stripSqlLiteralsAndComments, tokenizeSql } from '../sql-text.ts';
 
 /** The table types of a database whose tables are not declared: any name is accepted. */
@@ -105,13 +105,11 @@ export function migrationStepsOf(owner: string, migrations: Migrations): readonl
   return Array.from(migrations, (migration, index) => {
     const hasOptions = typeof migration === 'object' && migration !== null && !Array.isArray(migration);
     const options = (hasOptions ? migration : { up: migration }) as MigrationOptions;
+    const title = migrationTitleOf({ ...options, version: index + 1 }, owner);
+    checkOptions(title, options, migrationOptions);
+
     const problem = problemOf(options);
-    if (problem !== undefined) {
-      throw new HoldfastError(
-        'invalid_argument',
-        `${migrationTitleOf({ ...options, version: index + 1 }, owner)} ${problem}.`,
-      );
-    }
+    if (problem !== undefined) throw new HoldfastError('invalid_argument', `${title} ${problem}.`);
     return { ...options, version: index + 1, checksum: migrationChecksumOf(options.up) };
   });
 }
@@ -132,17 +130,15 @@ export const migrationTitleOf = (
   owner: string,
 ): string => `Migration ${version}${origin === undefined ? '' : ` (${origin.name})`} of ${owner}`;
 
-function problemOf({
-  up,
-  breaking,
-  transaction,
-  replaces,
-  origin,
-  ...rest
-}: MigrationOptions): string | undefined {
-  const [unknown] = Object.keys(rest);
-  if (unknown !== undefined)
-    return `has the unknown option ${unknown}: use up, breaking, transaction or replaces`;
+const migrationOptions: KnownOptions<MigrationOptions> = {
+  up: true,
+  breaking: true,
+  transaction: true,
+  replaces: true,
+  origin: 'internal',
+};
+
+function problemOf({ up, transaction }: MigrationOptions): string | undefined {
   if (typeof up === 'function')
     return transaction === false ? 'must be SQL to run without a transaction' : undefined;
   const texts = [up].flat();

@@ -1,5 +1,12 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { HoldfastError, ignore, MalformedBytes, type Observe } from '../../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  ignore,
+  type KnownOptions,
+  MalformedBytes,
+  type Observe,
+} from '../../../foundation/std/index.ts';
 import { type HandleTraced, MessageTraces } from '../../../network/link/index.ts';
 import {
   DiskHealth,
@@ -58,8 +65,26 @@ export type OpenedLog =
   /** `message` says what went wrong and what to do. */
   | { readonly ok: false; readonly message: string };
 
+const replicatedLogOptions: KnownOptions<ReplicatedLogOptions> = {
+  host: true,
+  id: true,
+  members: true,
+  folder: true,
+  clusterKey: true,
+  machine: true,
+  fatal: true,
+  onStatus: true,
+  observe: true,
+  segmentBytes: true,
+  buffers: true,
+  recallPatienceMs: true,
+  handleTraced: true,
+  watch: true,
+};
+
 /** Opens a replica: replays its journal, then starts it. `done` is called once, asynchronously. */
 export function openReplicatedLog(options: ReplicatedLogOptions, done: (opened: OpenedLog) => void): void {
+  checkOptions('openReplicatedLog', options, replicatedLogOptions);
   checkMembers(options);
   new Opening(options, done).start();
 }

@@ -1,3 +1,4 @@
+import { checkOptions, type KnownOptions } from '../../../foundation/std/index.ts';
 import { buildCounterExample, type CounterExample } from './counter-example.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
@@ -15,6 +16,8 @@ export interface LinearizabilityOptions {
   readonly stepsMax?: number;
 }
 
+const linearizabilityOptions: KnownOptions<LinearizabilityOptions> = { stepsMax: true };
+
 /**
  * Checks whether the clients' history of an object can be explained by each operation taking effect at one
  * moment between its call and its return (Herlihy and Wing, 1990). The history may be in any order. The parts
@@ -28,8 +31,10 @@ export interface LinearizabilityOptions {
 export function checkLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly TimedOperation<Input, Output>[],
-  { stepsMax = limits.stepsMax }: LinearizabilityOptions = {},
+  options: LinearizabilityOptions = {},
 ): LinearizabilityVerdict<Input, Output> {
+  checkOptions('checkLinearizable', options, linearizabilityOptions);
+  const { stepsMax = limits.stepsMax } = options;
   validateOperations(history);
   const parts = [...model.partition(history)].sort((one, other) => one.length - other.length);
 

@@ -1,3 +1,4 @@
+import { checkOptions, type KnownOptions } from '../../../foundation/std/index.ts';
 import { findDuplicateEntryNumber, findEntryContentMismatch } from './contents.ts';
 import { longestAgreedReplicaLog } from './finals.ts';
 import { type LogHistory, validateLogHistory } from './history.ts';
@@ -15,6 +16,8 @@ export interface LogCheckOptions {
   readonly isForeign?: (content: string) => boolean;
 }
 
+const logCheckOptions: KnownOptions<LogCheckOptions> = { firstNumber: true, isForeign: true };
+
 /**
  * Checks a replicated log: each acknowledged append is there exactly once, at its number and with its
  * content; numbers are consecutive and follow real time; no failed append is there; an append without a
@@ -24,6 +27,7 @@ export interface LogCheckOptions {
  * `resource_exhausted` beyond the bounds in limits.ts.
  */
 export function checkLog(history: LogHistory, options: LogCheckOptions = {}): LogVerdict {
+  checkOptions('checkLog', options, logCheckOptions);
   const { firstNumber = 0, isForeign = () => false } = options;
   validateLogHistory(history);
 

@@ -1,5 +1,5 @@
 import type { Api, Client } from '../../../application/api/index.ts';
-import type { Prng } from '../../../foundation/std/index.ts';
+import { checkOptions, type KnownOptions, type Prng } from '../../../foundation/std/index.ts';
 import type { Calls } from '../../../network/calls/index.ts';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import type { AcceptList } from '../findings/acceptance.ts';
@@ -73,6 +73,21 @@ export interface ScenarioSettings {
   readonly without?: readonly string[] | undefined;
 }
 
+export const scenarioOptions: KnownOptions<Scenario> = {
+  setup: true,
+  workload: true,
+  invariant: true,
+  ignore: true,
+  accept: true,
+  externals: true,
+  faults: true,
+  settleMs: true,
+  allowOnlyErrors: true,
+  users: true,
+  env: true,
+  without: true,
+};
+
 /**
  * Describes a scenario for `holdfast simulate` and `holdfast drill`. The argument is returned unchanged.
  *
@@ -95,5 +110,6 @@ export function defineScenario<Result>(
 /** Without a workload and an invariant, calls are generated from the contracts. */
 export function defineScenario(settings: ScenarioSettings): ScenarioSettings;
 export function defineScenario(scenario: ScenarioSettings): ScenarioSettings {
+  checkOptions('A scenario', scenario, scenarioOptions);
   return scenario;
 }
