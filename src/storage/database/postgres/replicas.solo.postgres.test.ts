@@ -143,7 +143,7 @@ it('only a single host may refuse the WAL functions', async () => {
   expect(await read(db, 'hosted')).toEqual({ count: 0, port: cluster.primary.port });
 
   const both = url.replace(cluster.primary.name, `${cluster.primary.name},${one.name}`);
-  await expect(openNotesTestDatabase({ url: both }, { waitMs: 0 })).rejects.toThrow(/pg_walfile_name/);
+  await expect(openNotesTestDatabase({ url: both })).rejects.toThrow(/pg_walfile_name/);
 });
 
 it('no read fails when a replica hangs or dies', async () => {
