@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { useClusterKeyFile } from '../foundation/cluster-key/index.ts';
-import { parseEnvFile } from '../foundation/std/index.ts';
+import { parseEnvFile } from '../foundation/text-files/index.ts';
 import { commandError } from './invocation.ts';
 import { displayPath } from './workspace.ts';
 

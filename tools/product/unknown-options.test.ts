@@ -1,7 +1,3 @@
-import { expect, it } from 'vitest';
-import { z } from 'zod';
-import { createClient } from 'holdfast/client';
-import { defineScenario, simulate, startServices } from 'holdfast/testing';
 import {
   defineApi,
   defineEvent,
@@ -11,6 +7,10 @@ import {
   defineTwoPhaseCommit,
   implement,
 } from 'holdfast';
+import { createClient } from 'holdfast/client';
+import { defineScenario, simulate, startServices } from 'holdfast/testing';
+import { expect, it } from 'vitest';
+import { z } from 'zod';
 
 const Shop = defineApi('shop', { buy: { http: 'POST /buy', auth: 'none' } });
 const Sold = defineEvent('shop.sold', z.int());

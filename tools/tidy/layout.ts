@@ -5,7 +5,13 @@
 export const importLayerOrder: readonly (readonly string[])[] = [
   ['foundation/std'],
   ['foundation/local-sockets'],
-  ['foundation/tls', 'foundation/cluster-key', 'foundation/ports', 'foundation/typescript'],
+  [
+    'foundation/tls',
+    'foundation/cluster-key',
+    'foundation/ports',
+    'foundation/text-files',
+    'foundation/typescript',
+  ],
   ['foundation/host', 'foundation/schema'],
   ['foundation/telemetry'],
   ['network/http1', 'network/link', 'network/grpc', 'network/redis'],

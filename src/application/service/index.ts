@@ -1,4 +1,5 @@
 export { keyHeaders } from '../../foundation/cluster-key/index.ts';
+export { decodeTextFile } from '../../foundation/text-files/index.ts';
 export { callerOf } from '../../foundation/tls/index.ts';
 export { currentTraceparent } from '../../network/calls/serving/index.ts';
 export { type Allowed, callerCheck, checkClaim, everyService } from './access/callers.ts';

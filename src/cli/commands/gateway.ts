@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { decodeTextFile, describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { decodeTextFile } from '../../foundation/text-files/index.ts';
 import { type GatewayConfig, gatewayJsonSchema } from '../../operations/topology/index.ts';
 import {
   explainRoute,

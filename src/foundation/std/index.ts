@@ -8,7 +8,6 @@ export { clientAddressFromGateway, unmappedAddress } from './client-address.ts';
 export { recognizeAcrossCopies } from './copies.ts';
 export { type Core, drive } from './core.ts';
 export { describeError, stackOf } from './describe-error.ts';
-export { parseEnvFile } from './env-file.ts';
 export {
   type CodeMeaning,
   codeOfGrpcStatus,
@@ -47,4 +46,3 @@ export { Prng } from './prng.ts';
 export { type DetailsLog, sendableDetailsOf } from './public-details.ts';
 export { markAsFailure, throwIfFailure } from './returned-failure.ts';
 export { shellQuote } from './shell.ts';
-export { decodeTextFile, decodeTextFileLeniently } from './text.ts';

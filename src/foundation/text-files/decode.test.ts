@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decodeTextFile } from './text.ts';
+import { decodeTextFile } from './decode.ts';
 
 const text = 'name\r\nPokémon’s 5 € \ufffd\r\n';
 const latin1 = (bytes: string) => Buffer.from(bytes, 'latin1');

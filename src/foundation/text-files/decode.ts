@@ -1,10 +1,17 @@
-import { getBOMEncoding, legacyHookDecode, TextDecoder } from '@exodus/bytes/encoding-lite.js';
+import { createRequire } from 'node:module';
+import type * as Encoding from '@exodus/bytes/encoding-lite.js';
+
+// Importing `holdfast` must load no package.
+const loadEncoding = (): typeof Encoding =>
+  createRequire(import.meta.url)('@exodus/bytes/encoding-lite.js');
 
 /**
  * Decodes a file that a user has saved, as its byte order mark says and otherwise as UTF-8. Throws an Error
  * for invalid bytes and for NUL. Its message names the line, and the caller adds the file.
  */
 export function decodeTextFile(bytes: Uint8Array): string {
+  const { getBOMEncoding, TextDecoder } = loadEncoding();
+
   let text: string;
   try {
     text = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
@@ -17,7 +24,8 @@ export function decodeTextFile(bytes: Uint8Array): string {
 }
 
 /** @internal Like `decodeTextFile`, for a file that is only examined. Invalid bytes become U+FFFD. */
-export const decodeTextFileLeniently = (bytes: Uint8Array): string => legacyHookDecode(bytes);
+export const decodeTextFileLeniently = (bytes: Uint8Array): string =>
+  loadEncoding().legacyHookDecode(bytes);
 
 function notTextError(bytes: Uint8Array): Error {
   const lines = decodeTextFileLeniently(bytes).split(/\r\n?|\n/);

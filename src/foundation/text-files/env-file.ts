@@ -1,5 +1,5 @@
-import { ignore } from './observe.ts';
-import { decodeTextFile } from './text.ts';
+import { ignore } from '../std/index.ts';
+import { decodeTextFile } from './decode.ts';
 
 /** The name, then a value in quotes and the rest of its line, or else a value without quotes. */
 const assignment = new RegExp(

@@ -3,7 +3,8 @@ import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Api } from '../../application/api/index.ts';
 import type { ServiceDefinition } from '../../application/service/index.ts';
-import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { parseEnvFile } from '../../foundation/text-files/index.ts';
 import {
   readOpenApiOrHarFiles,
   type SimulatedProgram,

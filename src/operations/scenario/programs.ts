@@ -5,11 +5,11 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import {
   checkOptions,
-  decodeTextFile,
   describeError,
   HoldfastError,
   type KnownOptions,
 } from '../../foundation/std/index.ts';
+import { decodeTextFile } from '../../foundation/text-files/index.ts';
 import {
   type DatabaseSchemaSource,
   nodeCommandsOf,

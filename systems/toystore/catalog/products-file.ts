@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { decodeTextFile, HoldfastError } from 'holdfast/std';
+import { decodeTextFile } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
 import { csvField, unescapeCsvFormula } from '../csv.ts';
 import { Product } from '../product.ts';
 import { assertOneCurrency, type Cell, cellOf, fieldOf, priceOf, quantityOf, rowError } from './cells.ts';

@@ -80,11 +80,7 @@ function impureImports(source: ParsedSourceFile): { line: number; what: string }
     .map(({ line, specifier }) => ({ line, what: `Importing "${specifier}" as more than a type` }));
 }
 
-/** Packages that only compute. */
-const purePackages: readonly string[] = ['@exodus/bytes'];
-
 function isAllowed(source: ParsedSourceFile, site: ImportSite): boolean {
-  if (site.target.kind === 'package') return purePackages.includes(site.target.name);
   if (site.target.kind !== 'file') return false;
   return isOwn(source, site) || site.target.path === 'src/foundation/std/index.ts';
 }

@@ -1,9 +1,5 @@
-import {
-  decodeTextFile,
-  decodeTextFileLeniently,
-  describeError,
-  HoldfastError,
-} from '../../../foundation/std/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { decodeTextFile, decodeTextFileLeniently } from '../../../foundation/text-files/index.ts';
 
 const withUnixLineEnds = (text: string): string => text.replaceAll(/\r\n?/g, '\n');
 

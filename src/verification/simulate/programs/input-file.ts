@@ -1,10 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
-import {
-  decodeTextFile,
-  decodeTextFileLeniently,
-  describeError,
-  HoldfastError,
-} from '../../../foundation/std/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { decodeTextFile, decodeTextFileLeniently } from '../../../foundation/text-files/index.ts';
 import { limits } from './limits.ts';
 
 export function throwInvalidInputFile(file: string, problem: string): never {
