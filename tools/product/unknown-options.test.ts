@@ -77,7 +77,7 @@ it.each([
     ({ calls }) => calls.fetch('http://shop/', { holdfast: { hedged: true } }),
   ],
 ])('does not blame the client when a handler passes the option %s', async (message, act) => {
-  let refusal;
+  let refusal: unknown;
   const buy = async (_, context) => {
     try {
       await act(context);
