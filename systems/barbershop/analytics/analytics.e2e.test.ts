@@ -126,6 +126,7 @@ it('does not advance as_of while a source is down, but loads the other sources',
 
   // The booking service restarts with a new database, in which the old ids refer to different rows.
   rmSync(dirname(shop.databaseOf('booking').file), { recursive: true });
+  await shop.acceptDataLoss('booking');
   await shop.resume('booking');
   await admin.send('POST', '/analytics/etl/run');
   expect((await asOf()) > stoppedAt).toBe(true);

@@ -117,6 +117,11 @@ export class BarbershopUnderTest {
     return this.#tell('stop', service);
   }
 
+  /** Lets a service whose database is gone begin with an empty one. */
+  acceptDataLoss(service: string): Promise<void> {
+    return this.#tell('db', 'accept', service);
+  }
+
   /** Starts a service that was halted. */
   resume(service: string): Promise<void> {
     return this.#tell('start', service);
