@@ -20,6 +20,8 @@ it.each([
   'SELECT * FROM recent WHERE until > CURRENT_TIMESTAMP',
   'DELETE FROM links WHERE ends < CURRENT_TIMESTAMP',
   "UPDATE links SET token = '' WHERE ends < CURRENT_TIMESTAMP",
+  'SELECT token FROM links WHERE (ends) > CURRENT_TIMESTAMP',
+  'SELECT token, ends = CURRENT_TIMESTAMP FROM links',
 ])('refuses %s', async (text) => {
   const db = await open();
 

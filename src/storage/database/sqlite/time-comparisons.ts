@@ -58,6 +58,10 @@ export class TimeComparisonGuard {
 
 const sqliteTime = /\bcurrent_timestamp\b|\bdatetime ?\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)/g;
 
+/** Parentheses after an operator or a keyword only group, unlike those of a function call. */
+const columnInParentheses =
+  /(?<=(?:[(,<>=]|\b(?:select|where|having|on|when|and|or|not)) ?)\( ?([\w.]+) ?\)/g;
+
 // In these patterns, § stands for a time in SQLite's format.
 const column = String.raw`(?<![\w.])((?:\w+\.)*[a-z_]\w*)(?![\w.]| ?\()`;
 const operator = ' ?(?:[<>!=]=|<>|[<>=]| is(?: not)? | (?:not )?between ) ?';
@@ -73,8 +77,10 @@ function comparedColumnsOf(outline: string): Set<string> {
   const marked = outline
     .replaceAll(sqliteTime, '§')
     .replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§')
+    .replaceAll(columnInParentheses, ' $1 ')
+    .replaceAll(/ {2,}/g, ' ')
     // An assignment is no comparison.
-    .replaceAll(/(\bset|,) ?\w+ ?= ?§/g, '$1');
+    .replaceAll(/(\bset|(?<=\bset\b.*),) ?\w+ ?= ?§/g, '$1');
 
   const matches = comparisons.flatMap((pattern) => [...marked.matchAll(pattern)]);
   return new Set(matches.flatMap(([, reference]) => reference ?? []));
