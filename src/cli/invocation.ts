@@ -12,6 +12,7 @@ export interface CommandInvocation extends ConfigAndDataPaths {
     readonly inspect?: string | undefined;
     readonly lab?: boolean | undefined;
     readonly verbose?: boolean | undefined;
+    readonly logRequests?: boolean | undefined;
     readonly quiet?: boolean | undefined;
     readonly showLogs?: string | undefined;
     readonly check?: boolean | undefined;

@@ -113,6 +113,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
     summary: 'run all services and routes in one process, behind PORT',
     group: deploying,
     yieldsToSystem: true,
+    options: [['--log-requests', "print each request's method, route, status and duration"]],
     examples: [
       ['npx holdfast serve', 'on SQLite, or on the PostgreSQL at DATABASE_URL'],
       ['npx holdfast serve barbershop', 'one of the systems of the config'],

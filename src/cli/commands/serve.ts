@@ -11,7 +11,7 @@ import { checkServiceNames } from './services.ts';
 
 /** `holdfast serve [service...]`: the config's services and routes in this process, until a signal. */
 export const runServeCommand: CliCommandHandler = async (invocation) => {
-  const { environment } = invocation;
+  const { environment, options } = invocation;
   const { systems, only } = await selectionOf(invocation);
   const { topology, configFile, dataFolder } = await requireProject(invocation, systems, {
     isServed: true,
@@ -34,7 +34,7 @@ export const runServeCommand: CliCommandHandler = async (invocation) => {
       folder,
       dataFolder,
       host,
-      environment,
+      environment: options.logRequests ? { ...environment, HOLDFAST_LOG_REQUESTS: 'on' } : environment,
       only,
       address,
       onBug,

@@ -40,6 +40,24 @@ describe('two copies on one SQLite folder', () => {
     expect((await sendTestRequest(`${keyless.url}/ready`)).status).toBe(200);
   });
 
+  it('prints a line for each request with --log-requests only, without its query or headers', async () => {
+    const logging = await startServeProcess(folder, {}, ['--log-requests']);
+    for (const { url } of [keyless, logging]) {
+      await sendTestRequest(`${url}/accounts/token/bob?secret=query`, {
+        headers: { 'x-secret': 'header' },
+      });
+      await sendTestRequest(`${url}/absent?secret=query`);
+    }
+
+    await logging.cli.sees(/method=GET route=\/absent status=404/);
+    expect(
+      logging.cli.out.match(/method=GET route=\/accounts\/token\S+ status=200 ms=[\d.]+/g),
+    ).toHaveLength(1);
+    expect(logging.cli.out).not.toContain('secret');
+    expect(keyless.cli.out).not.toContain('method=GET');
+    logging.cli.child.kill('SIGTERM');
+  });
+
   it('refuses to inject a fault, even with the key', async () => {
     const init = { headers: { 'x-holdfast-key': CLUSTER_KEY }, json: { kind: 'pause' } };
     expect((await sendTestRequest(`${keyed.url}/_holdfast/faults`, init)).body.error.message).toMatch(

@@ -55,7 +55,7 @@ export class RequestRouter {
   }
 
   #refuse(client: ClientConnection, refused: GatewayRefusal): void {
-    this.#requests?.refused(client.reader.method, refused.status);
+    this.#requests?.refused(client.reader.method, refused.status, client.reader.target);
     client.respond(
       refusalResponseOf(refused, 'envelope', newTraceId(this.#activeConfig.options.host.random)),
     );

@@ -58,6 +58,7 @@ export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings
     HOLDFAST_FAULTS: 'off',
     HOLDFAST_BREAK: undefined,
     GATEWAYS: undefined,
+    ...(spec.role !== 'gateway' && { HOLDFAST_LOG_REQUESTS: undefined }),
     // Only the gateway has a port, and only its clients need a drain delay to switch to another instance.
     ...(spec.role === 'service' && { PORT: '0', HOST: undefined, HOLDFAST_DRAIN_DELAY_MS: undefined }),
   };

@@ -1,4 +1,4 @@
-import type { Attributes, Meter } from '../../../foundation/telemetry/index.ts';
+import type { Attributes, Logger, Meter } from '../../../foundation/telemetry/index.ts';
 import type { CallContext, StartTrace } from '../../../network/calls/index.ts';
 import { grpcErrorType, grpcStatusName, httpErrorType } from './status.ts';
 import type { RequestTracer } from './tracing.ts';
@@ -44,12 +44,15 @@ export interface HandledMessageReport {
 export class RequestTelemetry {
   readonly #nowMs: () => number;
   readonly #tracing: RequestTracer | undefined;
+  readonly #log: Logger | undefined;
   readonly #http;
   readonly #grpc;
   readonly #messages;
   readonly #shed;
 
-  constructor(meter: Meter, nowMs: () => number, tracing: RequestTracer | undefined) {
+  /** With `log`, each HTTP request also gets a log line. */
+  constructor(meter: Meter, nowMs: () => number, tracing: RequestTracer | undefined, log?: Logger) {
+    this.#log = log;
     this.#nowMs = nowMs;
     this.#tracing = tracing;
     this.#http = meter.histogram(
@@ -97,6 +100,8 @@ export class RequestTelemetry {
     const errorType = httpErrorType(status);
     const durationMs = endedAtMs - startedAtMs;
     this.#http.of(method, route, status || undefined, errorType).record(durationMs / 1e3);
+    this.#log?.info('request', logFields(request, durationMs));
+
     const tracing = this.#tracing;
     if (!tracing?.keeps(context, durationMs, errorType, endedAtMs)) return;
     const attributes = httpAttributes(method, request);
@@ -105,7 +110,8 @@ export class RequestTelemetry {
   }
 
   /** Counts a request that was rejected at once. It gets no trace. */
-  refused(method: string, status: number): void {
+  refused(method: string, status: number, target = ''): void {
+    this.#log?.info('request', logFields({ method, route: undefined, target, status }, 0));
     this.#http.of(methodName(method), undefined, status, httpErrorType(status)).record(0);
   }
 
@@ -161,10 +167,26 @@ function httpAttributes(method: string, { route, target, status }: EndedRequest)
   return {
     'http.request.method': method,
     'url.scheme': 'http',
-    'url.path': target.split('?', 1)[0]?.slice(0, pathCharsMax) ?? '',
+    'url.path': pathOf(target),
     ...(route === undefined ? {} : { 'http.route': route }),
     ...(status === 0 ? {} : { 'http.response.status_code': status }),
   };
 }
+
+/** The path stands in for a route that would say little: a wildcard, or none. */
+function logFields(
+  { method, route, target, status }: Pick<EndedRequest, 'method' | 'route' | 'target' | 'status'>,
+  durationMs: number,
+): Attributes {
+  const isInformative = route !== undefined && !route.endsWith('*');
+  return {
+    method,
+    route: isInformative ? route : pathOf(target),
+    status,
+    ms: Number(durationMs.toFixed(1)),
+  };
+}
+
+const pathOf = (target: string): string => target.split('?', 1)[0]?.slice(0, pathCharsMax) ?? '';
 
 const pathCharsMax = 200;

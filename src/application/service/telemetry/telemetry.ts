@@ -62,8 +62,9 @@ export class ServiceTelemetry {
       ...(env.zone === undefined ? {} : { 'cloud.availability_zone': env.zone }),
       ...resource,
     };
-    if (isDisabled) return;
-    if (exporting !== undefined) {
+    const requestLog = env.variables.HOLDFAST_LOG_REQUESTS === 'on' ? log : undefined;
+    if (isDisabled && requestLog === undefined) return;
+    if (!isDisabled && exporting !== undefined) {
       this.#exporter = new Exporter({
         host,
         settings: exporting,
@@ -75,7 +76,7 @@ export class ServiceTelemetry {
       if (addSpan !== undefined) this.#tracing = new RequestTracer(host.clock, sampling, addSpan);
       if (addLog !== undefined) log.copyTo(addLog);
     }
-    this.requests = new RequestTelemetry(meter, () => host.clock.nowMs(), this.#tracing);
+    this.requests = new RequestTelemetry(meter, () => host.clock.nowMs(), this.#tracing, requestLog);
   }
 
   /** The observer for this service's calls. Attempts are logged only at the debug level. */
