@@ -27,6 +27,7 @@ export default defineSystem({
   load: toystoreLoadTestCommand,
   drill: {
     clients: () => import('./load/drill.ts'),
+    notice: 'A drill of the toy store places real orders, which can use up much of your stock.',
     stores: ['toystore-order'],
     outages: { 'catalog-down': 'toystore-catalog' },
     leader: async ({ instancesOf }) => {

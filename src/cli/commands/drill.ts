@@ -128,6 +128,8 @@ async function runAll(
 ): Promise<number> {
   const { out, err, options } = invocation;
   const cut = parsePartitionTargets(options.cut, planned, rows);
+  err.lines([...new Set(planned.flatMap(({ system }) => system.drill?.notice ?? []))]);
+
   const reports: DrillReport[] = [];
   try {
     for (const { drill, system } of planned) {

@@ -52,6 +52,7 @@ export function listSystemDrills(
     name: system.name,
     summary: system.summary ?? null,
     services: system.services,
+    notice: system.drill?.notice,
     drills: drillsFor(system, topology)
       .filter((drill) => hasEngine(drill, rows))
       .map(({ name, summary }) => ({ name, summary })),

@@ -153,6 +153,43 @@ it('shows the running drill, and fits a long counterexample within the page widt
   await drills.stop();
 });
 
+it("lists an experiment's failed requests but not its polling, and keeps the last verdict", async () => {
+  const drill = page.locator('.drills > div').getByRole('heading').first();
+  await go('Drills');
+  const lastDrill = await drill.innerText();
+
+  const experiment = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  await experiment.goto(`${new URL('/start/echo', address).href}${new URL(address).search}`);
+  const step = experiment.getByRole('region', { name: 'Steps' }).getByRole('listitem').nth(2);
+  await step.getByRole('button').first().press('Enter');
+  const result = step.locator('output[data-state=done]');
+  await expect.poll(async () => (await result.boundingBox()).y).toBeLessThan(760);
+
+  // Moving through the page by keyboard leaves the replay playing.
+  await experiment.locator('.caption').getByText(/^Past/).waitFor();
+  await experiment.keyboard.press('ArrowDown');
+  while ((await experiment.locator(':focus').innerText()) !== 'Pause')
+    await experiment.keyboard.press('Tab');
+  await experiment.keyboard.press('Enter');
+  await experiment.getByRole('button', { name: 'Play', exact: true }).waitFor();
+  expect(await experiment.locator('.caption').innerText()).toMatch(/^Past/);
+
+  expect(await drill.innerText()).toBe(lastDrill);
+  expect(await folder.output('logs', 'holdfast')).not.toMatch(/echo-a-\d was killed.*starts again/);
+  await experiment.close();
+  await expect.poll(async () => (await folder.run('drill', 'stop')).out).toMatch(/No drill/);
+
+  await page.goto(new URL('/requests?failed=true', address).href);
+  await page.getByRole('link', { name: 'GET /call-echo' }).first().waitFor();
+  await page.goto(new URL('/requests?platform=true&service=echo-a', address).href);
+  await page.getByRole('table').or(page.getByText('No matching trace')).waitFor();
+  expect(await page.locator('main').innerText()).not.toContain('GET /delay');
+
+  await go('Instances');
+  await page.getByRole('button', { name: 'Restart console' }).waitFor();
+  expect(await page.getByRole('button', { name: /^(Pause|Drain) console/ }).count()).toBe(0);
+});
+
 it('ejects and restores an instance from the Instances screen, and audits both', async () => {
   await go('Instances');
   const row = page.getByRole('row', { name: /^toystore-order-1 / });

@@ -138,7 +138,9 @@ async function expectReadablePicture() {
   const picture = await region('Processes').boundingBox();
   const button = await lastButton.boundingBox();
   expect(picture.y).toBeGreaterThanOrEqual(0);
-  expect(picture.height).toBeLessThanOrEqual(400);
+  expect(picture.height).toBeLessThanOrEqual(480);
+  // The picture is not scaled down, so its text stays legible.
+  expect((await page.locator('.picture').boundingBox()).width).toBeGreaterThan(340);
   expect(button.y).toBeGreaterThan(picture.y + picture.height);
   await page.setViewportSize({ width: 1280, height: 800 });
 }

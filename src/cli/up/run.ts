@@ -8,7 +8,6 @@ import {
   type ProcessEvent,
   type ProcessList,
   processUrlOf,
-  requestJson,
   type ShutdownResponse,
 } from '../../operations/control/index.ts';
 import { databaseEnginesFolder } from '../../operations/engines/index.ts';
@@ -28,6 +27,7 @@ import { applyActionToProcesses, checkEngineAction } from './driver/act.ts';
 import { type SupervisorControlOperations, startControlServer } from './driver/control-server.ts';
 import { logsFolderOf, unwritableFolderError } from './driver/data-folder.ts';
 import { demoTerminalLines, loadDemoDataOfSystems } from './driver/demos.ts';
+import { deregister } from './driver/deregister.ts';
 import { startDrill } from './driver/drill-start.ts';
 import { DrillCoordinator } from './driver/drills.ts';
 import { InstanceEjector } from './driver/ejector.ts';
@@ -113,7 +113,8 @@ export class TopologyRun {
       },
       onOutput: (spec, lines) => this.#log.lines(spec.instance, lines, this.#toShow(spec, lines)),
       report: (spec, report, reason) => this.#report(spec, report, reason),
-      deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
+      deregister: (spec, incarnation) =>
+        deregister(spec, incarnation, this.#fleet.registry?.spec, clusterKey),
     });
     this.#startupOutput = new StartupOutput(options, {
       fleet: this.#fleet,
@@ -200,19 +201,6 @@ export class TopologyRun {
     }
   }
 
-  /**
-   * Lets callers learn of a crash within milliseconds instead of when the lease expires. This is best effort:
-   * if the registry does not respond, the lease still expires.
-   */
-  #deregister({ role, service, instance }: ProcessSpec, incarnation: string): void {
-    const port = this.#fleet.registry?.spec.port;
-    if (port === undefined || role === 'registry') return;
-    const query = `incarnation=${encodeURIComponent(incarnation)}`;
-    const path = `/v1/services/${service}/instances/${instance}?${query}`;
-    const key = this.#settings.clusterKey;
-    requestJson({ port, key, path, method: 'DELETE', waitMs: limits.registryNoticeMaxMs }).catch(() => {});
-  }
-
   /** Leaves out the routine lines of the start and of the stop. Log files get all lines. */
   #toShow(spec: ProcessSpec, allLines: readonly string[]): readonly string[] {
     const { verbose, quiet, out } = this.#options;
@@ -275,7 +263,12 @@ export class TopologyRun {
     if (action === 'restart') return this.#restarter.restart(chosen, who);
     if (action === 'eject' || action === 'restore')
       return { results: await this.#ejector.act(chosen, action, this.#fleet) };
-    return { results: await applyActionToProcesses(chosen, action, this.#fleet.registry) };
+
+    const results = applyActionToProcesses(chosen, action, this.#fleet.registry);
+    // What an experiment kills stays down, until another step starts it.
+    const staysDown = action === 'kill' && who === 'drill' && this.#drills.isExperiment;
+    if (staysDown) for (const member of chosen) member.send('stop');
+    return { results: await results };
   }
 
   /**

@@ -15,6 +15,7 @@ export interface ControlRequest {
   readonly path: string;
   /** The HTTP method. By default it is POST if there is a body, and GET otherwise. */
   readonly method?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: unknown;
   readonly waitMs: number;
 }
@@ -34,7 +35,8 @@ export async function sendControlRequest(
 ): Promise<IncomingMessage> {
   const method = given.method ?? (body === undefined ? 'GET' : 'POST');
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const options = { host, port, path, method, headers: keyHeaders(key), signal, agent: false };
+    const headers = { ...given.headers, ...keyHeaders(key) };
+    const options = { host, port, path, method, headers, signal, agent: false };
     request(options, resolve).on('error', reject).end(JSON.stringify(body));
   });
   if ((response.statusCode ?? 0) < 300) return response;

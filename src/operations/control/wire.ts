@@ -118,6 +118,8 @@ export interface RunningSystemSummary {
   readonly summary: string | null;
   readonly services: readonly string[];
   readonly drills: readonly { readonly name: string; readonly summary: string }[];
+  /** What a drill of this system changes for good. */
+  readonly notice?: string | undefined;
 }
 
 export interface RunningSystemList {

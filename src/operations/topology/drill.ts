@@ -7,6 +7,8 @@ import type { CommandContext, RunningInstance } from './command-context.ts';
 export interface SystemDrill<Name extends string = string> {
   /** The module of the clients, loaded when a drill begins: `() => import('./load/drill.ts')`. */
   readonly clients: () => Promise<{ readonly startClients: (context: DrillContext) => Promise<Clients> }>;
+  /** What the clients change for good, which is shown before a drill runs: `'A drill buys toys.'` */
+  readonly notice?: string | undefined;
   /** Services that depend on their disks and clocks, which the disk-full and clock-jump drills target. */
   readonly stores?: readonly Name[] | undefined;
   /** Drills that take a whole service away for a while: `{ 'catalog-down': 'toystore-catalog' }`. */

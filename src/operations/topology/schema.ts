@@ -146,6 +146,7 @@ const drill = objectSchema('a drill { clients }', {
     participants: listSchema('services', text, limits.servicesMax),
     clients,
   }).optional(),
+  notice: text.optional(),
   stores: listSchema('services', text, limits.servicesMax).optional(),
   outages: recordSchema('services', outage, text).optional(),
   bugs: listSchema('names', text, limits.servicesMax).optional(),

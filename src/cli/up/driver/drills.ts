@@ -59,6 +59,10 @@ export class DrillCoordinator {
     return this.#options.refusal;
   }
 
+  get isExperiment(): boolean {
+    return this.#held !== undefined && isExperiment(this.#held.request);
+  }
+
   /** Throws `failed_precondition` if no drill can start now. */
   check(): void {
     const why = this.refusal ?? this.#obstacle();
@@ -76,7 +80,7 @@ export class DrillCoordinator {
     const over = Promise.withResolvers<boolean>();
     const held: Held = { request, response, over, silence, hasVerdict: false, isOver: false };
     this.#held = held;
-    this.#events = [];
+    if (!isExperiment(request)) this.#events = [];
     this.#options.say(`${subjectOf(request)} begins.`);
     response.once('close', () => void this.#ended(held));
     openLines(response);
@@ -88,7 +92,7 @@ export class DrillCoordinator {
     const held = this.requireRunning();
     held.silence.refresh();
     if (event.type === 'verdict') held.hasVerdict = true;
-    this.#publish(event);
+    if (!isExperiment(held.request)) this.#publish(event);
   }
 
   /** Replays the events of the current or last drill, then streams new ones. */
@@ -142,8 +146,8 @@ export class DrillCoordinator {
     clearTimeout(held.silence);
     held.isOver = true;
     const healed = await this.#heal();
-    if (!held.hasVerdict) this.#publish({ type: 'abandoned', atMs: Date.now(), healed });
     const isComplete = held.hasVerdict || isExperiment(held.request);
+    if (!isComplete) this.#publish({ type: 'abandoned', atMs: Date.now(), healed });
     const how = isComplete ? 'is over' : 'was stopped before there was a verdict';
     const left = healed ? '' : ' Not all are ready again. See: npx holdfast ps';
     this.#options.say(`${subjectOf(held.request)} ${how}.${left}`);
@@ -182,7 +186,7 @@ export class DrillCoordinator {
 
 const nameOf = ({ drill, system }: DrillRequest): string => `${drill} of ${system}`;
 
-/** The drill of an experiment never has a verdict. */
+/** The drill of an experiment has no verdict, so it leaves the events of the last real drill in place. */
 const isExperiment = ({ drill }: DrillRequest): boolean => drill === experimentDrillName;
 
 const subjectOf = (request: DrillRequest): string =>

@@ -11,6 +11,7 @@ import type {
   RunningInstance,
   ShowcaseContext,
 } from '../../../operations/topology/index.ts';
+import { pollingHeaders } from '../core/polling-trace.ts';
 import { parsePrometheusSamples } from '../core/samples.ts';
 import type { InstancePoller } from '../poller.ts';
 import type { ExchangeRecorder } from './exchanges.ts';
@@ -87,7 +88,7 @@ export function experimentContextOf(
 
 /** Resolves to an empty text if the instance does not respond. */
 export function readStatus({ address }: RunningInstance, path: string, key: string): Promise<string> {
-  const request = { port: Number(new URL(address).port), key, path };
+  const request = { port: Number(new URL(address).port), key, path, headers: pollingHeaders };
   return sendControlRequest(request, AbortSignal.timeout(limits.readTimeoutMs))
     .then(text)
     .catch(() => '');

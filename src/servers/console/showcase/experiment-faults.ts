@@ -50,11 +50,8 @@ export class ExperimentFaults implements DrillParticipant {
     }
 
     // Killing a service succeeds even if some of its instances are down already.
-    if (action === 'kill' && affected.length > 0) {
-      // `holdfast up` would restart them.
-      await this.#drill.act(this, 'stop', name);
-      return;
-    }
+    if (action === 'kill' && affected.length > 0) return;
+
     const failed = results.find(({ ok }) => !ok);
     if (failed !== undefined) throw new HoldfastError('failed_precondition', failed.text);
   }

@@ -140,8 +140,6 @@ export class HeldDrill {
       this.#plans.clear();
     });
     connection.resume();
-
-    await this.#report({ type: 'begun', ...drill, atMs: Date.now() });
   }
 
   /** A failure means that the drill is over, which its connection reports. */

@@ -86,6 +86,7 @@ function Catalogue({ running }: { readonly running: DrillProgress | undefined })
         ))}
       </fieldset>
       {data?.refusal != null && <p className="wrong">{data.refusal}</p>}
+      {system?.notice !== undefined && <p>{system.notice}</p>}
       {running && (
         <p>
           One drill at a time: {running.drill} of {running.system} is running.

@@ -134,6 +134,8 @@ const words: Readonly<Record<ProcessAction, string>> = {
 function actionsFor({ role, state, host }: InstanceRow): readonly ProcessAction[] {
   // Only `holdfast up` can act on a process.
   if (host !== undefined) return [];
+  // A paused or stopped console could not offer to undo that.
+  if (role === 'console') return ['kill', 'restart'];
   if (state === 'stopped') return ['start'];
   if (state === 'paused') return ['resume', 'kill'];
   if (state === 'ejected') return ['restore', ...running];

@@ -1,5 +1,6 @@
 import type { TracePage } from '../../../collector/query/traces.ts';
-import { servicesWithUserTraffic } from '../../core/services.ts';
+import { pollingTraceId } from '../../core/polling-trace.ts';
+import { serviceNamesOf, servicesWithUserTraffic } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs, useDisplayedInstances, useDisplayedSnapshot } from '../live/past.ts';
@@ -35,11 +36,13 @@ function Latest() {
     given.get(name),
   );
   const filter = new URLSearchParams({ limit: String(limits.traces) });
-  // The platform's own servers are excluded, because their requests are not the application's.
-  const services = servicesWithUserTraffic(useDisplayedInstances());
   const showsAll = !!given.get('platform');
-  if (service) filter.set('service', service);
-  else if (!showsAll) filter.set('service', services.join());
+  const instances = useDisplayedInstances();
+  // The console's own requests would push all others off the list that they fetch.
+  const services = showsAll
+    ? serviceNamesOf(instances.filter(({ role }) => role !== 'console'))
+    : servicesWithUserTraffic(instances);
+  filter.set('service', service || services.join());
   // Background calls are excluded, because long polls between services take seconds without being slow.
   if (!showsAll) filter.set('served', 'true');
   if (failed) filter.set('failed', 'true');
@@ -51,7 +54,7 @@ function Latest() {
     path,
     atMs === undefined,
   );
-  const traces = data?.traces ?? [];
+  const traces = data?.traces.filter(({ traceId }) => traceId !== pollingTraceId) ?? [];
   return (
     <>
       <Heading title="Requests">

@@ -39,6 +39,11 @@ export function TraceView({ traceId }: { readonly traceId: string }) {
         </p>
         {curl !== undefined && <CopyButton text={curl} />}
       </Heading>
+      {curl !== undefined && (
+        <p className="scope">
+          The curl command has no body, query or headers: a trace does not record them.
+        </p>
+      )}
       <ol className="waterfall">
         {rows.map((row) => (
           <SpanRow key={row.span.spanId} {...row} traceMs={durationMs} />

@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { type ReactNode, useEffect, useRef } from 'react';
 import type { ActionOutcome, ActionView, ExperimentFrame } from '../../showcase/wire.ts';
 import type { LiveExperiment } from './use-experiment.ts';
 import type { ReplayPlayer } from './use-replay.ts';
@@ -124,8 +124,19 @@ function Outcome(props: ActionProps<ActionView | undefined> & { verdict?: string
   const state = stateOf(action, experiment);
   const obstacles = state === 'running' ? [] : (action?.outcome?.obstacles ?? []);
 
+  // The result that the reader has waited for comes into view.
+  const output = useRef<HTMLOutputElement>(null);
+  const wasRunning = useRef(false);
+  useEffect(() => {
+    const isRunning = state === 'running';
+    if (wasRunning.current && !isRunning && state !== undefined) {
+      output.current?.scrollIntoView({ block: 'nearest' });
+    }
+    wasRunning.current = isRunning;
+  }, [state]);
+
   return (
-    <output className="outcome" data-state={state}>
+    <output ref={output} className="outcome" data-state={state}>
       {verdict && <b>{verdict} </b>}
       {state === 'running' ? 'Running…' : action?.outcome?.text}
       {obstacles.length > 0 &&

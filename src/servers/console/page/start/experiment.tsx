@@ -7,7 +7,6 @@ import { Picture, PictureNotes } from './picture.tsx';
 import { Problem } from './problem.tsx';
 import { ReplayCaption, ReplayControls } from './replay-controls.tsx';
 import { SequenceDiagram } from './sequence-diagram.tsx';
-import { ShrinkToFit } from './shrink-to-fit.tsx';
 import { type LiveExperiment, useExperiment } from './use-experiment.ts';
 import { useHeight } from './use-height.ts';
 import { useReplay } from './use-replay.ts';
@@ -62,13 +61,12 @@ function Stage({ frame, experiment }: { frame: ExperimentFrame; experiment: Live
           style={{ '--speed': speed } as CSSProperties}
         >
           <ReplayControls player={player} />
-          <ShrinkToFit>
-            <Picture
-              moment={past ?? frame}
-              before={before}
-              shown={row?.kind === 'entry' ? row.entry : undefined}
-            />
-          </ShrinkToFit>
+
+          <Picture
+            moment={past ?? frame}
+            before={before}
+            shown={row?.kind === 'entry' ? row.entry : undefined}
+          />
           <ReplayCaption player={player} />
         </section>
         <div className="notes">

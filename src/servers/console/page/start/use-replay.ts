@@ -8,7 +8,7 @@ const rowMs = 1_800;
 
 export const speeds = [0.5, 1, 2, 4];
 
-/** `automatic` is the playing that follows a step. It returns to the present at its end, and at any press. */
+/** `automatic` is the playing that follows a step. It returns to the present at its end, or at a click. */
 type Playback = 'paused' | 'requested' | 'automatic';
 
 export interface ReplayPlayer {
@@ -55,7 +55,7 @@ export function useReplay(frame: ExperimentFrame): ReplayPlayer {
   };
   const isPlaying = playback !== 'paused';
   const isAutomatic = playback === 'automatic';
-  useAnyPress(isAutomatic, () => show(undefined));
+  useDismissal(isAutomatic, () => show(undefined));
 
   const runCount = actions.find(({ id }) => id === frame.lastActionId)?.runCount;
   const isAnyRunning = actions.some(({ outcome }) => outcome?.state === 'running');
@@ -124,20 +124,21 @@ function useRowTimer(isOn: boolean, position: number | undefined, speed: number,
 }
 
 /**
- * Calls `onPress` for a click or a key, before the page handles it. A press in the player or the diagram does
- * not count, because it decides by itself which row is shown.
+ * Calls `onDismiss` for a click or Escape, before the page handles it. Other keys only move about the page.
+ * A click in the player or the diagram does not count, because it decides by itself which row is shown.
  */
-function useAnyPress(isListening: boolean, onPress: () => void): void {
-  const pressed = useEffectEvent(onPress);
+function useDismissal(isListening: boolean, onDismiss: () => void): void {
+  const dismiss = useEffectEvent(onDismiss);
   useEffect(() => {
     if (!isListening) return;
 
     const listening = new AbortController();
-    const listener = ({ target }: Event): void => {
-      if (!(target instanceof Element) || target.closest('.player, .sequence') === null) pressed();
+    const options = { capture: true, signal: listening.signal };
+    const onClick = ({ target }: Event): void => {
+      if (!(target instanceof Element) || target.closest('.player, .sequence') === null) dismiss();
     };
-    for (const type of ['click', 'keydown'])
-      addEventListener(type, listener, { capture: true, signal: listening.signal });
+    addEventListener('click', onClick, options);
+    addEventListener('keydown', ({ key }) => key === 'Escape' && dismiss(), options);
     return () => listening.abort();
   }, [isListening]);
 }
