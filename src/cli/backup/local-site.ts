@@ -182,7 +182,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
 
   /** `up` may run replicas and PostgreSQL, whose files are never still, so its writers are stopped. */
   #pauseOf(processes: readonly ProcessStatusRow[]): BackupPauseCommands {
-    // A gateway has a data folder only if it coordinates transactions.
+    // A gateway has a data folder only if it checks tokens or coordinates transactions.
     const roles = existsSync(join(this.#folder, 'data', 'gateway')) ? ['gateway', 'service'] : ['service'];
     const live = processes.filter(({ state }) => state !== 'stopped');
     const services = live.filter(({ role }) => roles.includes(role));

@@ -52,20 +52,24 @@ export interface RestorePlan {
   replace(read: (reader: BackupStoreReader) => Promise<unknown>): Promise<string>;
 }
 
-/** Returns the processes that may have a database: services, and a gateway that coordinates transactions. */
-export function processesThatMayUseDatabase({ processes, gateway }: Topology): ProcessSpec[] {
-  const coordinates = gateway.routes.some((route) => route.transaction);
-  return processes.filter(({ role }) => role === 'service' || (role === 'gateway' && coordinates));
-}
+/** Returns the processes that may have a database. */
+export const processesThatMayUseDatabase = (topology: Topology): ProcessSpec[] =>
+  topology.processes.filter((spec) => databaseNamesOf(spec, topology).length > 0);
 
 /** Returns those processes by the names under which their databases are recorded. */
 export function databaseOwnersOf(topology: Topology): Map<string, ProcessSpec> {
   return new Map(
-    processesThatMayUseDatabase(topology).map((spec) => [
-      spec.role === 'gateway' ? 'gateway-coordinator' : spec.service,
-      spec,
-    ]),
+    topology.processes.flatMap((spec) => databaseNamesOf(spec, topology).map((name) => [name, spec] as const)),
   );
+}
+
+/** A gateway has one database for its revocations, and one for the transactions that it coordinates. */
+function databaseNamesOf({ role, service }: ProcessSpec, { gateway }: Topology): string[] {
+  if (role === 'service') return [service];
+  if (role !== 'gateway') return [];
+
+  const names = gateway.auth === undefined ? [] : ['gateway'];
+  return gateway.routes.some((route) => route.transaction) ? [...names, 'gateway-coordinator'] : names;
 }
 
 /** Returns the sentences about the databases that a backup leaves out, with a space before them. */

@@ -4,6 +4,9 @@ export const keyHeader = 'x-holdfast-key';
 /** @internal The header in which a service gives its name. Only a certificate proves that name. */
 export const callerHeader = 'x-holdfast-caller';
 
+/** @internal The header in which the gateway says for how many more milliseconds it accepts the token. */
+export const tokenLifetimeHeader = 'x-holdfast-token-ms';
+
 /**
  * The header in which the gateway tells a service that the route's `cors` allows the request's origin.
  * @internal

@@ -27,6 +27,7 @@ export {
   envelopeType,
   keyHeader,
   userHeader,
+  tokenLifetimeHeader,
 } from './headers.ts';
 export { Heap } from './heap.ts';
 export { repeatedInterruptMs } from './interrupts.ts';

@@ -106,7 +106,7 @@ export class Gateways {
 
   /**
    * Makes one gateway refuse the user's tokens issued up to `untilMs`. Rejects if the gateway cannot be
-   * reached.
+   * reached, or cannot store the revocation.
    */
   async revoke(address: string, user: string | number, untilMs: number): Promise<void> {
     const { clusterKey } = this.#context.env;
@@ -115,7 +115,7 @@ export class Gateways {
     await request(address, path, { method: 'POST', headers });
   }
 
-  /** Returns a text that changes when the gateway restarts, which makes it forget all revocations. */
+  /** Returns a text that changes when the gateway restarts. It may have missed revocations meanwhile. */
   async incarnationOf(address: string): Promise<string> {
     return (await keysAt(address)).map(({ kid }) => kid).join();
   }

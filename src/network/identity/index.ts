@@ -13,6 +13,7 @@ export {
 } from './keys.ts';
 export { type Argon2Cost, Passwords } from './passwords.ts';
 export type { Rejection } from './rejection.ts';
+export { RevokedUsers } from './revoked-users.ts';
 export { SigningKeys, type SigningKeysOptions } from './signing-keys.ts';
 export {
   IdentityTokenCache,
@@ -21,4 +22,4 @@ export {
   identityHeader,
 } from './token-cache.ts';
 export { Tokens, type TokensOptions } from './tokens.ts';
-export { type Identity, TokenVerifier, type VerifierOptions } from './verifier.ts';
+export { type Identity, rejectedFromMs, TokenVerifier, type VerifierOptions } from './verifier.ts';

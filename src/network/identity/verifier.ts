@@ -4,6 +4,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { KeySource } from './key-source.ts';
 import { limits } from './limits.ts';
 import { type Rejection, tokenRejectionOf } from './rejection.ts';
+import { RevokedUsers } from './revoked-users.ts';
 
 /** The user of a verified token. */
 export interface Identity {
@@ -27,6 +28,8 @@ export interface VerifierOptions {
   readonly clock: Clock;
   /** Receives the reason for a rejection, which the error of `verify` does not reveal to the client. */
   readonly onRejected?: ((rejection: Rejection) => void) | undefined;
+  /** @internal The revocations, if they outlive this verifier. */
+  readonly revoked?: RevokedUsers | undefined;
 }
 
 /**
@@ -59,11 +62,11 @@ export class TokenVerifier {
    * them.
    */
   readonly #bad = new Map<string, number>();
-  /** The revocation time of each user. Only tokens issued after it are valid. */
-  readonly #revoked = new Map<string, number>();
+  readonly #revoked: RevokedUsers;
 
   constructor(options: VerifierOptions) {
     this.#options = options;
+    this.#revoked = options.revoked ?? new RevokedUsers();
   }
 
   /** Returns the cached verdict: the identity, `null` for a bad token, or undefined if there is none. */
@@ -71,7 +74,8 @@ export class TokenVerifier {
     const identity = this.#good.get(token);
     const untilMs = identity?.expiresAtMs ?? this.#bad.get(token);
     if (untilMs === undefined) return undefined;
-    if (this.#options.clock.wallMs() < untilMs) return identity ?? null;
+    const isRevoked = identity !== undefined && this.#revoked.includes(identity);
+    if (!isRevoked && this.#options.clock.wallMs() < untilMs) return identity ?? null;
     this.#forget(token);
     this.#bad.delete(token);
     return undefined;
@@ -82,7 +86,7 @@ export class TokenVerifier {
     const known = this.known(token);
     if (known !== undefined) return known ?? refuse();
     const identity = await this.verifyIgnoringRevocation(token);
-    if (this.#isRevoked(identity))
+    if (this.#revoked.includes(identity))
       return this.#reject({ kind: 'revoked', reason: identity.issuedAtMs === 0 ? undated : revoked });
     this.#remember(token, identity);
     return identity;
@@ -128,14 +132,7 @@ export class TokenVerifier {
 
   /** Revokes all of the user's tokens issued until now, or until the given time. */
   revoke(user: string, untilMs: number = this.#options.clock.wallMs()): void {
-    const latestMs = Math.max(untilMs, this.#revoked.get(user) ?? 0);
-    // Delete the entry before setting it again, which moves the user to the end of the eviction order.
-    this.#revoked.delete(user);
-    this.#revoked.set(user, latestMs);
-    dropFirst(this.#revoked, limits.revocationsKept);
-    for (const [token, identity] of this.#good) {
-      if (this.#isRevoked(identity)) this.#forget(token);
-    }
+    this.#revoked.add(user, untilMs);
   }
 
   #reject(rejection: Rejection): never {
@@ -157,12 +154,11 @@ export class TokenVerifier {
   #forget(token: string): void {
     if (this.#good.delete(token)) this.#goodCharacters -= token.length;
   }
-
-  #isRevoked({ user, issuedAtMs }: Identity): boolean {
-    const revokedMs = this.#revoked.get(user);
-    return revokedMs !== undefined && issuedAtMs <= revokedMs;
-  }
 }
+
+/** @internal Returns the time from which the token of this identity is rejected as expired. */
+export const rejectedFromMs = ({ expiresAtMs }: Identity): number =>
+  expiresAtMs + limits.clockToleranceS * 1_000;
 
 /**
  * An identity provider issues tokens for many applications, so a token must name this one as its recipient.

@@ -62,7 +62,9 @@ function workloadOf(
   const port = portOf(spec);
   const keepsFiles = role === 'collector' || onSqlite.includes(name) || uses(spec, 'data');
   const volumeGiB = spec.deploy?.volumeGiB ?? (keepsFiles ? deploymentDefaults.volumeGiB : undefined);
-  const coordinates = role === 'gateway' && topology.gateway.routes.some((route) => route.transaction);
+  const { auth, routes } = topology.gateway;
+  // A gateway stores revoked tokens, and the log of the transactions that it coordinates.
+  const isStoringGateway = role === 'gateway' && (auth !== undefined || routes.some((route) => route.transaction));
   const engineVariable = (engine: string, isNeeded: boolean, own: string): string | undefined => {
     if (uses(spec, engine)) return `HOLDFAST_${engine.toUpperCase()}`;
     return isNeeded && !hasVariable(spec, own) ? own : undefined;
@@ -83,7 +85,7 @@ function workloadOf(
     port,
     hasPeers: uses(spec, 'addresses'),
     volumeGiB,
-    postgresVariable: engineVariable('postgres', coordinates, 'DATABASE_URL'),
+    postgresVariable: engineVariable('postgres', isStoringGateway, 'DATABASE_URL'),
     redisVariable: engineVariable(
       'redis',
       role === 'registry' && !hasVariable(spec, 'REDIS_URL'),

@@ -20,6 +20,7 @@ import type { ConnectionPool } from './forward/pool.ts';
 import { StaticPageServer } from './pages.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
 import { notedUpstreamsOf } from './request-record.ts';
+import type { Revocations } from './revocations/revocations.ts';
 import { ServiceLoadTracker } from './service-load.ts';
 import { UserAuthenticator } from './users.ts';
 import type { CrossWorkerState } from './workers/sharing.ts';
@@ -30,6 +31,7 @@ export interface ActiveConfigOptions {
   readonly log: Logger;
   readonly pool: ConnectionPool;
   readonly sharing: CrossWorkerState;
+  readonly revocations: Revocations;
   readonly coordinator: TransactionCoordinatorThread;
   /** Signs the user identities that are sent to services. */
   readonly keys: KeySet;
@@ -57,7 +59,6 @@ export class ActiveGatewayConfig {
   users: UserAuthenticator | undefined;
   isTrusted: (address: string) => boolean = () => false;
   readonly #rates: RateLimitTable;
-  readonly #revocations: BroadcastChannel;
   readonly #loads = new Map<string, ServiceLoadTracker>();
   #limiters: ReadonlyMap<string, RateLimiter> = new Map();
   #auth = '';
@@ -66,16 +67,13 @@ export class ActiveGatewayConfig {
     this.options = options;
     options.host.messages?.track('upstreams', () => notedUpstreamsOf(options.calls));
     this.#rates = new RateLimitTable(options.sharing.rates);
-    this.#revocations = new BroadcastChannel(options.sharing.revocations);
-    this.#revocations.onmessage = ({ data: { user, untilMs } }) => this.users?.revoke(user, untilMs);
-    this.#revocations.unref();
     this.pages = new StaticPageServer(options.log);
     this.shedLog = new RateLimitedLog(options.log, options.host.clock);
     this.adopt(rules);
   }
 
   adopt(rules: GatewayRules): void {
-    const { calls, coordinator, keys, host, log, sharing } = this.options;
+    const { calls, coordinator, keys, host, log, revocations, sharing } = this.options;
     calls.adopt(partOf(rules.upstreams, sharing.workers));
     for (const [name, service] of rules.services) {
       const known = this.#loads.get(name);
@@ -87,7 +85,8 @@ export class ActiveGatewayConfig {
     const auth = JSON.stringify(rules.auth) ?? '';
     if (auth !== this.#auth) {
       this.#auth = auth;
-      this.users = rules.auth && new UserAuthenticator(rules.auth, { keys, calls, log, clock: host.clock });
+      this.users = rules.auth && new UserAuthenticator(rules.auth, { keys, calls, log, clock: host.clock, revocations });
+      if (rules.auth !== undefined) void revocations.follow();
     }
     this.#limiters = new Map(
       rules.routes.flatMap(({ rateLimit }) =>
@@ -98,16 +97,6 @@ export class ActiveGatewayConfig {
       rules.trustedPeers.length === 0 ? () => false : trustedPeerPredicate(rules.trustedPeers);
     this.pages.adopt(rules.pages);
     this.table = new RouteTable([...rules.routes, ...rules.pages]);
-  }
-
-  /** Revokes, at every worker, all tokens of this user that were issued until `untilMs`. */
-  revoke(user: string, untilMs: number): void {
-    this.users?.revoke(user, untilMs);
-    this.#revocations.postMessage({ user, untilMs });
-  }
-
-  close(): void {
-    this.#revocations.close();
   }
 
   loadOf({ service }: ResolvedRouteConfig): ServiceLoadTracker {

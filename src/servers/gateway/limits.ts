@@ -31,6 +31,16 @@ export const limits = {
   /** The delay before a failed worker is restarted. */
   workerRestartMs: 500,
 
+  /** The number of revocations that are stored, which equals the number that a gateway keeps in memory. */
+  revocationsKept: 65_536,
+  /** How often a gateway reads the revocations that were sent only to its peers. */
+  revocationPollMs: 1_000,
+  revocationConnections: 2,
+  /** How long a start waits for the stored revocations, before it serves the requests without a token. */
+  revocationsAwaitedMs: 5_000,
+  /** How long a response that begins after its token's revocation, or a WebSocket's closing, may take. */
+  revokedResponseMs: 500,
+
   /**
    * The idle timeout of connections to an instance. It is shorter than a service's own keep-alive timeout.
    */

@@ -6,11 +6,12 @@ import {
   cookiesAllowedHeader,
   type HoldfastError,
   must,
+  tokenLifetimeHeader,
 } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { CallContext, type Instance, type Repeatability, runInContext } from '../../network/calls/index.ts';
 import { recordResponse } from '../../network/calls/serving/index.ts';
-import { identityHeader } from '../../network/identity/index.ts';
+import { type Identity, identityHeader, rejectedFromMs } from '../../network/identity/index.ts';
 import type { ActiveGatewayConfig } from './active-config.ts';
 import { admitGatewayRequest } from './admission.ts';
 import type { ResolvedRouteConfig } from './config/index.ts';
@@ -21,6 +22,7 @@ import { eventSourceRetryResponse } from './event-source.ts';
 import type { ForwardedAttempt } from './forward/attempt.ts';
 import { bodyTooLarge, type ClientConnection } from './forward/client.ts';
 import { type ForwardingObserver, RequestForwarder } from './forward/forwarding.ts';
+import { webSocketPolicyCloseCode } from './forward/frames.ts';
 import { droppedRequestHeaders, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import { forwardedClientAddressOf, socketsAllowedByHostCors } from './forwarded.ts';
@@ -31,7 +33,9 @@ import {
   missingTokenRefusal,
   refusalResponseOf,
 } from './refusals.ts';
+import { limits } from './limits.ts';
 import { recordClientRequest } from './request-record.ts';
+import type { OpenResponse } from './revocations/revocations.ts';
 import type { ServiceLoadTracker } from './service-load.ts';
 import { noteUntrustedProxy } from './untrusted-proxy.ts';
 import { type AuthenticatedUser, bearerToken, shouldDropBearerToken } from './users.ts';
@@ -53,6 +57,8 @@ export class ProxiedRequest implements ForwardingObserver {
   readonly #messageId: string | undefined;
   #sinceMs = 0;
   #revokedUser: string | undefined;
+  #identity: Identity | undefined;
+  #watched: OpenResponse | undefined;
   /** When an event-stream response began, which ends the request's latency. */
   #eventsSinceMs: number | undefined;
 
@@ -145,6 +151,7 @@ export class ProxiedRequest implements ForwardingObserver {
       this.#refuse(admitted);
       return;
     }
+    this.#identity = user?.identity;
     const pass = this.#identityLine(user);
     const dropped = shouldDropBearerToken(this.#route, user)
       ? requestHeadersDroppedWithToken
@@ -154,9 +161,13 @@ export class ProxiedRequest implements ForwardingObserver {
 
   #identityLine(recognised: AuthenticatedUser | undefined): string {
     const { transaction: target, errors } = this.#route;
-    if (target === undefined)
-      return recognised === undefined ? '' : `${identityHeader}: ${recognised.pass}\r\n`;
-    const { coordinator, isLab } = this.#activeConfig.options;
+    const { coordinator, host, isLab } = this.#activeConfig.options;
+    if (target === undefined) {
+      if (recognised === undefined) return '';
+      const leftMs = Math.ceil(rejectedFromMs(recognised.identity) - host.clock.wallMs());
+      return `${identityHeader}: ${recognised.pass}\r\n${tokenLifetimeHeader}: ${leftMs}\r\n`;
+    }
+
     const id = isLab ? this.#client.reader.head.valueOf('x-user') : recognised?.identity.user;
     const user = id === undefined ? undefined : { id, claims: recognised?.identity.claims ?? {} };
     const params = this.#found.params ?? {};
@@ -202,6 +213,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const forwarding = new RequestForwarder(client, request, this.#activeConfig.options, this);
     this.#sinceMs = this.#nowMs;
     this.#load.begin();
+    this.#watchForRevocation(forwarding);
     client.forward(forwarding);
     forwarding.start(this.#load.upstream, {
       idempotent: forwarding.isRepeatable,
@@ -215,6 +227,35 @@ export class ProxiedRequest implements ForwardingObserver {
       key: loadBalancerHashKeyOf(route.hashBy, who, head, this.#found.params),
       context: this.#context,
     });
+  }
+
+  #watchForRevocation(forwarding: RequestForwarder): void {
+    const identity = this.#identity;
+    if (identity === undefined) return;
+
+    this.#watched = { identity, hasBegun: () => forwarding.hasBegun, cut: () => this.#cut() };
+    this.#activeConfig.options.revocations.watch(this.#watched);
+  }
+
+  #cut(): void {
+    const client = this.#client;
+    if (client.tunnel === undefined) {
+      client.destroy();
+      return;
+    }
+
+    client.tunnel.close(webSocketPolicyCloseCode);
+    // A client could otherwise keep its last frame unfinished, and the tunnel open.
+    this.#activeConfig.options.host.clock.setTimer(limits.revokedResponseMs, () => client.destroy());
+  }
+
+  #stopWatching(status: number): void {
+    const watched = this.#watched;
+    if (watched === undefined) return;
+
+    const { revocations } = this.#activeConfig.options;
+    if (status === switchingProtocolsStatus) this.#client.socket.once('close', () => revocations.forget(watched));
+    else revocations.forget(watched);
   }
 
   #repeatability(): Repeatability {
@@ -288,6 +329,8 @@ export class ProxiedRequest implements ForwardingObserver {
   }
 
   ended({ status, isGone }: RequestForwarder): void {
+    this.#stopWatching(status);
+
     // Count the request only if a response was forwarded or the client left. Otherwise the gateway's own
     // response follows, and is counted then.
     if (status > 0 || isGone) this.#count(status, this.#eventsSinceMs ?? this.#nowMs);
@@ -326,6 +369,8 @@ export class ProxiedRequest implements ForwardingObserver {
     runInContext(this.#context, write, this.#activeConfig.options.log);
   }
 }
+
+const switchingProtocolsStatus = 101;
 
 const pathOf = ({ reader }: ClientConnection): string =>
   reader.target.split('?', 1)[0]?.slice(0, 200) ?? '';

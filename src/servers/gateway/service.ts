@@ -1,16 +1,13 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { settlesWithin } from '../../application/background/index.ts';
 import {
   admitsLabClients,
-  callerCheck,
-  callerOf,
   defineService,
-  everyService,
   isLabMode,
   type ServiceContext,
   type ServiceDefinition,
 } from '../../application/service/index.ts';
-import type { Clock } from '../../foundation/host/index.ts';
-import { HoldfastError, must } from '../../foundation/std/index.ts';
+import { must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { ServerCall } from '../../network/grpc/index.ts';
 import { KeySet } from '../../network/identity/index.ts';
@@ -21,27 +18,21 @@ import { ConnectionPool } from './forward/pool.ts';
 import { GatewayHttpServer } from './front.ts';
 import { frontPageOf } from './front-page.ts';
 import { forwardGrpc } from './grpc/forward.ts';
+import { limits } from './limits.ts';
+import { Revocations } from './revocations/revocations.ts';
+import { addRevocationRoute } from './revocations/route.ts';
+import type { RevocationStore } from './revocations/store.ts';
 import { gatewayState } from './state.ts';
 import { identityKeysPath } from './users.ts';
 import { type CrossWorkerState, createCrossWorkerState } from './workers/sharing.ts';
 import { WorkerMetrics } from './workers/worker-metrics.ts';
 import { GatewayWorkerPool } from './workers/workers.ts';
 
-/** Stores revocations outside the gateway, so that its other instances see them and they survive restarts. */
-export interface RevocationStore {
-  /** Resolves when the other gateway instances have had time to read the revocation. */
-  add(user: string, untilMs: number): Promise<void>;
-  /**
-   * Passes all stored revocations to `apply`, and then resolves. Revocations that are added later are passed
-   * to `apply` too.
-   */
-  follow(apply: (user: string, untilMs: number) => void): Promise<void>;
-}
-
 export interface GatewayOptions {
   /** The keys that sign identities. By default the gateway makes one of its own. */
   readonly keys?: KeySet | undefined;
-  readonly revocations?: RevocationStore | undefined;
+  /** Returns where revocations are stored. By default they are kept in memory only. */
+  readonly revocations?: ((app: FastifyInstance, context: ServiceContext) => RevocationStore) | undefined;
   /** The secret of a transaction coordinator that runs in this process already. */
   readonly coordinatorSecret?: string | undefined;
   /** How often connections are checked. Tests shorten it. */
@@ -92,7 +83,8 @@ export function gatewayService(
       warnAtStart(rules, isLab, log);
 
       const pool = new ConnectionPool(host.clock);
-      const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool };
+      const revocations = new Revocations(host.clock, sharing.revocations, options.revocations?.(app, context));
+      const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool, revocations };
       const activeConfig = new ActiveGatewayConfig({ ...parts, ...localClientOptionsOf(env) }, rules);
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
@@ -116,12 +108,13 @@ export function gatewayService(
       });
       app.addHook('onClose', async () => {
         source.close();
-        activeConfig.close();
+        revocations.close();
         metrics.close();
       });
       app.get('/status', status);
       app.get(identityKeysPath, () => keys.publicKeys);
-      await addRevocations(app, context, { activeConfig, rules: () => now, store: options.revocations });
+      addRevocationRoute(app, context, revocations, () => now);
+      if (rules.auth !== undefined) await settlesWithin(host.clock, revocations.follow(), limits.revocationsAwaitedMs);
     },
   });
 }
@@ -132,41 +125,6 @@ function localClientOptionsOf(
 ): Pick<ActiveConfigOptions, 'refusesForeignHosts' | 'frontPage'> {
   return { refusesForeignHosts: admitsLabClients(env), frontPage: frontPageOf(env) };
 }
-
-interface RevocationParts {
-  readonly activeConfig: ActiveGatewayConfig;
-  readonly store: RevocationStore | undefined;
-  rules(): GatewayRules;
-}
-
-async function addRevocations(
-  app: FastifyInstance,
-  context: ServiceContext,
-  { activeConfig, store, rules }: RevocationParts,
-): Promise<void> {
-  await store?.follow((user, untilMs) => activeConfig.revoke(user, untilMs));
-
-  app.post<{ Params: { user: string }; Querystring: { until_ms?: unknown } }>(
-    '/_holdfast/revocations/:user',
-    { onRequest: context.requireCaller('*') },
-    async ({ params, query, socket }, reply) => {
-      const hasIdentity = callerOf({ socket }) !== undefined;
-      if (hasIdentity)
-        callerCheck(context.host, issuersOf(rules()), 'the services that issue its tokens')({ socket });
-
-      const untilMs = revokedUntilMs(query.until_ms, context.host.clock);
-      activeConfig.revoke(params.user, untilMs);
-      await store?.add(params.user, untilMs);
-      return reply.code(204).send();
-    },
-  );
-}
-
-/**
- * Returns the services that may revoke tokens: the issuer or, for an outside provider's tokens, any service.
- */
-const issuersOf = ({ auth }: GatewayRules): readonly string[] =>
-  auth !== undefined && 'service' in auth.keysAt ? [auth.keysAt.service] : everyService;
 
 const status = ({ host }: FastifyRequest) => ({
   message: `API Gateway running at http://${host} is alive!`,
@@ -182,14 +140,4 @@ function warnAfterChange(atStart: GatewayRules, next: GatewayRules, log: Logger)
   if (hasUrlChanged)
     log.warn({ error: "A change to a service's url takes effect when the gateway restarts." });
   for (const warning of next.warnings) log.warn(warning);
-}
-
-/**
- * Returns the issue time up to which tokens are revoked: the given time if it is in the past, and otherwise
- * now. Tokens issued later stay valid.
- */
-function revokedUntilMs(given: unknown, clock: Clock): number {
-  if (given === undefined) return clock.wallMs();
-  if (typeof given === 'string' && /^\d{1,15}$/.test(given)) return Math.min(Number(given), clock.wallMs());
-  throw new HoldfastError('invalid_argument', 'until_ms must be a time in milliseconds since 1970.');
 }

@@ -14,7 +14,8 @@ import {
 } from '../../network/identity/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from './config/index.ts';
-import { gatewayService, type RevocationStore } from './service.ts';
+import type { RevocationStore } from './revocations/store.ts';
+import { gatewayService } from './service.ts';
 import { addCleanup, startHttpUpstream } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
@@ -44,7 +45,7 @@ async function serve(options: ServeOptions = {}) {
   };
   const address = `http://127.0.0.1:${port}`;
   const definition = {
-    ...gatewayService(fixedConfigSource(config), { revocations: options.revocations }),
+    ...gatewayService(fixedConfigSource(config), { revocations: () => options.revocations }),
     addresses: () => ({ authen: address, shop: address }),
   };
   const service = await startService(definition, {

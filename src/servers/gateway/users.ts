@@ -17,6 +17,7 @@ import type { AuthRules, ResolvedRouteConfig } from './config/index.ts';
 import { gatewayHeaderCodes } from './forward/headers.ts';
 import { limits } from './limits.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
+import type { Revocations } from './revocations/revocations.ts';
 
 /** The authenticated user of a request, and the identity that the service gets. */
 export interface AuthenticatedUser {
@@ -29,23 +30,33 @@ export interface AuthenticatedUser {
 /** Where services fetch the keys that verify the gateway's identity tokens. */
 export const identityKeysPath = '/_holdfast/identity-keys';
 
+interface UserAuthenticatorOptions {
+  readonly keys: KeySet;
+  readonly calls: Calls;
+  readonly log: Logger;
+  readonly clock: Clock;
+  readonly revocations: Revocations;
+}
+
 /** Authenticates users by their tokens, and signs their identities for services. */
 export class UserAuthenticator {
   readonly #verifier: TokenVerifier;
   readonly #identityTokens: IdentityTokenCache;
+  readonly #revocations: Revocations;
   readonly #log: RateLimitedLog;
   /** Where the issuer's keys are, for the log. */
   readonly #keysAt: string;
 
-  constructor(rules: AuthRules, options: { keys: KeySet; calls: Calls; log: Logger; clock: Clock }) {
-    const { keys, calls, log, clock } = options;
+  constructor(rules: AuthRules, options: UserAuthenticatorOptions) {
+    const { keys, calls, log, clock, revocations } = options;
+    this.#revocations = revocations;
     const { keysAt, ...expected } = rules;
     const source = new KeySource(() => fetchKeys(keysAt, calls), clock);
     this.#log = new RateLimitedLog(log, clock);
     this.#keysAt = 'url' in keysAt ? keysAt.url : keysAt.service;
     const onRejected = ({ kind, reason }: Rejection): void =>
       this.#log.write('warn', kind, { status: 'token rejected', error: reason });
-    this.#verifier = new TokenVerifier({ ...expected, keys: source, clock, onRejected });
+    this.#verifier = new TokenVerifier({ ...expected, keys: source, clock, onRejected, revoked: revocations.users });
     this.#identityTokens = new IdentityTokenCache(new TokenIssuer('gateway', keys, clock), clock);
   }
 
@@ -61,6 +72,11 @@ export class UserAuthenticator {
 
   /** Returns null for an invalid token. Rejects with `unavailable` if the token cannot be verified now. */
   async recognise(token: string, service: string): Promise<AuthenticatedUser | null> {
+    if (!this.#revocations.areKnown) {
+      const text = 'The revoked tokens cannot be read, so no token is accepted: try again in a moment.';
+      throw new HoldfastError('unavailable', text, { mayHaveExecuted: false });
+    }
+
     try {
       const identity = await this.#verifier.verify(token);
       return {
@@ -81,10 +97,6 @@ export class UserAuthenticator {
       ({ user }) => user,
       () => undefined,
     );
-  }
-
-  revoke(user: string, untilMs: number): void {
-    this.#verifier.revoke(user, untilMs);
   }
 }
 

@@ -6,7 +6,6 @@ import { createFolderWith } from '../../foundation/typescript/testing/index.ts';
 import { ProcessConnections } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { CoordinationTables } from './coordination-tables.ts';
-import { DatabaseRevocationStore } from './revocations.ts';
 
 const places = {
   SQLite() {
@@ -26,7 +25,7 @@ it.each(Object.entries(places))('reads a revocation that 0.4.0 stored on %s', as
   const place = await makePlace();
   const host = nodeHost({ faultsAllowed: false });
   const tables = new CoordinationTables({ place, host, connections: new ProcessConnections(place.url) });
-  const store = new DatabaseRevocationStore(tables);
+  const store = tables.revocationStore();
 
   const revoked = [];
   await store.follow((...revocation) => revoked.push(revocation));

@@ -8,6 +8,7 @@ import {
   openDatabase,
   type ProcessConnections,
 } from '../../storage/database/index.ts';
+import { DatabaseRevocationStore } from '../gateway/revocations/store.ts';
 import { limits } from './limits.ts';
 
 export interface CoordinationSchema {
@@ -60,6 +61,12 @@ export class CoordinationTables {
       throw error;
     });
     return this.#opened;
+  }
+
+  revocationStore(): DatabaseRevocationStore {
+    const pollMs = limits.revocationPollMs;
+    const place = { database: this, table: 'holdfast_revocations' };
+    return new DatabaseRevocationStore({ ...place, clock: this.host.clock, pollMs, settleMs: 2 * pollMs });
   }
 
   /** Logs a failure of background work, unless one was logged recently. */

@@ -6,7 +6,7 @@ import { type Topology, withTrustedPeers } from '../../operations/topology/index
 import { fixedConfigSource } from '../gateway/config/source.ts';
 import { gatewayService } from '../gateway/service.ts';
 import type { ServiceDirectory } from './directory.ts';
-import type { DatabaseRevocationStore } from './revocations.ts';
+import type { RevocationStore } from '../gateway/revocations/store.ts';
 import { addTunnelEndpoint } from './tunnel-endpoint.ts';
 
 export interface EmbeddedGatewayOptions {
@@ -19,7 +19,7 @@ export interface EmbeddedGatewayOptions {
   readonly variables: Variables;
   readonly clusterKey: string;
   readonly directory: ServiceDirectory;
-  readonly revocations: DatabaseRevocationStore;
+  readonly revocations: RevocationStore;
   /** The secret of the transaction coordinator that runs in this process. */
   readonly coordinatorSecret: string;
   /** Called when the port closes. The drain waits for its result. */
@@ -54,10 +54,9 @@ export async function defineEmbeddedGateway(options: EmbeddedGatewayOptions): Pr
     await deriveSigningKey(clusterKey),
     ...(await Promise.all(otherKeys.map(deriveSigningKey))),
   ]);
-  const revocations = config.auth === undefined ? undefined : options.revocations;
   const definition = gatewayService(source, {
     keys,
-    revocations,
+    revocations: () => options.revocations,
     coordinatorSecret: options.coordinatorSecret,
   });
 

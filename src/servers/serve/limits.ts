@@ -7,8 +7,6 @@ export const limits = {
    * intervals before it responds, so that all processes have read it.
    */
   revocationPollMs: 200,
-  /** The number of revocations that are stored, which equals the number that a gateway keeps in memory. */
-  revocationsKept: 65_536,
 
   /**
    * How often a process with watchers polls for notifications, without and with PostgreSQL's LISTEN/NOTIFY.

@@ -33,7 +33,7 @@ import { loadCoordinatorDefinition, loadServiceDefinition } from './modules.ts';
 import { DatabaseNotificationBus } from './notifications.ts';
 import { OperatorEndpoint } from './operator-endpoint.ts';
 import { planServicePlacement, type ServicePlacementPlan } from './plan.ts';
-import { DatabaseRevocationStore } from './revocations.ts';
+import type { DatabaseRevocationStore } from '../gateway/revocations/store.ts';
 
 export interface MultiServiceProcessOptions extends Pick<StartOptions, 'onBug'> {
   readonly topology: Topology;
@@ -114,7 +114,7 @@ export class MultiServiceProcess {
     const place = databasePlace(coordinationMigrationOwner, this.#sharedVariables());
     this.#tables = new CoordinationTables({ place, host, log: this.#log, connections: this.#connections });
     this.#notifications = new DatabaseNotificationBus(this.#tables);
-    this.#revocations = new DatabaseRevocationStore(this.#tables);
+    this.#revocations = this.#tables.revocationStore();
   }
 
   /** The gateway. */

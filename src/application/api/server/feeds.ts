@@ -11,4 +11,7 @@ export const onStreamMarkedToEndOnDrain = (signal: AbortSignal, listener: () => 
  * Marks the stream that owns `signal` as a feed, which a draining service ends at once. It does nothing for
  * any other signal.
  */
-export const markStreamToEndOnDrain = (signal: AbortSignal): void => streams.get(signal)?.();
+export function markStreamToEndOnDrain(signal: AbortSignal): void {
+  streams.get(signal)?.();
+  streams.delete(signal);
+}

@@ -1,5 +1,5 @@
 import { buffer } from 'node:stream/consumers';
-import { ignore, must } from '../../../foundation/std/index.ts';
+import { ignore, must, tokenLifetimeHeader } from '../../../foundation/std/index.ts';
 import { settlesWithin } from '../../background/index.ts';
 import type { EndpointRequest, EndpointResponse, ServiceContext } from '../../service/index.ts';
 import type { Binding, Operation } from '../contract.ts';
@@ -19,11 +19,14 @@ export interface StreamOrFileHandlerResult extends Partial<EndpointResponse> {
   readonly value?: unknown;
 }
 
+/** The longest delay of a Node timer, about 25 days. */
+const timerMsMax = 2 ** 31 - 1;
+
 /** Runs the handlers whose request or response is not one JSON value. */
 export class StreamOrFileHandlerRunner {
   readonly #context: ServiceContext;
   /**
-   * The streams that a drain ends at once: those that can be resumed, and those that wait indefinitely for
+   * The streams that a drain or their token's expiry ends at once: those that can be resumed, and those that wait indefinitely for
    * notifications (feeds).
    */
   readonly #streams = new Set<AbortController>();
@@ -78,8 +81,13 @@ export class StreamOrFileHandlerRunner {
 
     const ending = new AbortController();
     const { signal } = ending;
-    if (cursor) this.#endAtDrain(ending);
-    else if (stream) onStreamMarkedToEndOnDrain(signal, () => this.#endAtDrain(ending));
+    const beganAtMs = this.#context.host.clock.nowMs();
+    const endEarly = (): void => {
+      this.#endAtDrain(ending);
+      this.#endAtTokenExpiry(ending, raw, beganAtMs);
+    };
+    if (cursor) endEarly();
+    else if (stream) onStreamMarkedToEndOnDrain(signal, endEarly);
     http.onClose(() => {
       this.#streams.delete(ending);
       ending.abort();
@@ -109,6 +117,16 @@ export class StreamOrFileHandlerRunner {
   #endAtDrain(ending: AbortController): void {
     if (this.#isDraining) ending.abort();
     else if (!ending.signal.aborted) this.#streams.add(ending);
+  }
+
+  #endAtTokenExpiry(ending: AbortController, { headers }: EndpointRequest, beganAtMs: number): void {
+    const lifetimeMs = Number(headers[tokenLifetimeHeader]);
+    if (Number.isNaN(lifetimeMs) || ending.signal.aborted) return;
+
+    const { clock } = this.#context.host;
+    const leftMs = Math.max(0, beganAtMs + lifetimeMs - clock.nowMs());
+    const timer = clock.setTimer(Math.min(leftMs, timerMsMax), () => ending.abort());
+    ending.signal.addEventListener('abort', () => timer.cancel());
   }
 
   #awaitAtClose(work: Promise<unknown>): void {

@@ -1,12 +1,24 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError, statementsPath } from '../../../foundation/std/index.ts';
-import type { AnyTables, Database } from '../../../storage/database/index.ts';
+import type { AnyTables, Database, DatabaseDefinition, OpenOptions } from '../../../storage/database/index.ts';
 import type { Colocation } from '../colocation.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { internalPrefix } from '../paths.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
 
 type ContextWithoutDatabase = Omit<ServiceContext, 'database'>;
+
+/** @internal Opens and migrates a service's database. The gateway does so only once it needs one. */
+export async function openDeclaredDatabase(
+  { name, host, log, meter, env }: ContextWithoutDatabase,
+  declared: DatabaseDefinition & Pick<OpenOptions<AnyTables>, 'onQuery' | 'connections'>,
+): Promise<Database<AnyTables>> {
+  const { openServiceDatabase } = await import('./open.ts');
+  const { migrations, ...settings } = declared;
+  const schema = { owner: name, migrations };
+  const options = { ...settings, schema, serviceMigrations: migrations, host, log, meter };
+  return openServiceDatabase(name, env.variables, options, (error) => log.warn({ error }));
+}
 
 /** The database of a running service. Nothing is loaded for a service that declares none. */
 export class ServiceDatabase {
@@ -27,22 +39,9 @@ export class ServiceDatabase {
       // The `database` getter is not enumerable, so the context can still be spread.
       return Object.defineProperty(context, 'database', { get }) as ServiceContext;
     }
-    const { openServiceDatabase, restoreIdOf } = await import('./open.ts');
-    const { host, log, meter, env } = context;
-    const { migrations, ...settings } = declared;
-    const options = {
-      ...settings,
-      schema: { owner: name, migrations },
-      serviceMigrations: migrations,
-      host,
-      log,
-      meter,
-      onQuery,
-      connections: colocation?.connections,
-    };
-    this.#database = await openServiceDatabase(name, env.variables, options, (error) =>
-      log.warn({ error }),
-    );
+    const { restoreIdOf } = await import('./open.ts');
+    const { env } = context;
+    this.#database = await openDeclaredDatabase(context, { ...declared, onQuery, connections: colocation?.connections });
     return { ...context, database: this.#database, restoreId: restoreIdOf(env.variables) };
   }
 

@@ -62,6 +62,9 @@ export const readWebSocketPayloadLength: PayloadLengthReader = (head) => {
 /** The close code "Service Restart", which tells clients to reconnect. */
 export const webSocketRestartCloseCode = 1012;
 
+/** The close code "Policy Violation". */
+export const webSocketPolicyCloseCode = 1008;
+
 /**
  * Builds a close frame. A frame from a client is masked, here with a key of zeros (RFC 6455, 5.3 and 5.5.1).
  */

@@ -49,16 +49,16 @@ export class UpgradeTunnel {
   }
 
   /**
-   * Closes the tunnel. Both sides of a WebSocket get a "Service Restart" close frame, and any other protocol
-   * is simply disconnected.
+   * Closes the tunnel. Both sides of a WebSocket get a close frame, by default "Service Restart", and any
+   * other protocol is simply disconnected.
    */
-  close(): void {
+  close(code: number = webSocketRestartCloseCode): void {
     if (!this.#options.isWebSocket) {
       this.destroy();
       return;
     }
-    this.#toClient.close(webSocketCloseFrame(webSocketRestartCloseCode, false));
-    this.#toInstance.close(webSocketCloseFrame(webSocketRestartCloseCode, true));
+    this.#toClient.close(webSocketCloseFrame(code, false));
+    this.#toInstance.close(webSocketCloseFrame(code, true));
   }
 
   destroy(): void {

@@ -69,7 +69,7 @@ function passOn(
 ): void {
   const { headers, stream, deadlineMs } = client;
   const path = must(headers[':path'], 'the path of a call');
-  const { host, log, isLab } = activeConfig.options;
+  const { host, log, isLab, revocations } = activeConfig.options;
   const address = stream.session?.socket.remoteAddress ?? '';
   const forwardedValues = activeConfig.isTrusted(address)
     ? (name: string) => [headers[name] ?? []].flat()
@@ -113,6 +113,15 @@ function passOn(
   // The latency is not recorded, because the call may have been a long-lived stream.
   stream.once('close', () => load.end());
   forwarded.start(load.upstream);
+  if (user === undefined) return;
+
+  const response = {
+    identity: user.identity,
+    hasBegun: () => stream.headersSent,
+    cut: () => forwarded.refuse(errorOf(invalidTokenRefusal)),
+  };
+  revocations.watch(response);
+  stream.once('close', () => revocations.forget(response));
 }
 
 /**

@@ -92,6 +92,12 @@ export class ForwardedGrpcCall extends Exchange {
     this.#client.stream.once('aborted', this.#cancel);
   }
 
+  /** Ends the call with the gateway's own error, and cancels it at the service. */
+  refuse(error: HoldfastError): void {
+    this.#client.fail(error);
+    this.#cancel();
+  }
+
   override get operation(): string {
     return this.#client.procedure;
   }
@@ -158,8 +164,7 @@ export class ForwardedGrpcCall extends Exchange {
     // The response is complete, so the rest of the request is discarded.
     if (this.#attempt === undefined) return;
     if (!this.#sizes.take(bytes)) {
-      this.#client.fail(messageTooLarge(this.#options.messageBytesMax));
-      this.#cancel();
+      this.refuse(messageTooLarge(this.#options.messageBytesMax));
       return;
     }
     this.#keep(bytes);

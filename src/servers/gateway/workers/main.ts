@@ -3,6 +3,7 @@ import { startService } from '../../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
 import { must } from '../../../foundation/std/index.ts';
 import { openGatewayConfigSource } from '../config/index.ts';
+import { ownRevocationStore } from '../revocations/own-database.ts';
 import { gatewayService } from '../service.ts';
 import type { GatewayWorkerConfig } from './workers.ts';
 
@@ -12,7 +13,7 @@ const channel = must(parentPort, 'channel to the first worker');
 
 const instance = `${process.env.HOLDFAST_INSTANCE ?? 'gateway'}.${number}`;
 const service = await startService(
-  gatewayService(await openGatewayConfigSource(process.env), { sharing, isFurtherWorker: true }),
+  gatewayService(await openGatewayConfigSource(process.env), { sharing, isFurtherWorker: true, revocations: ownRevocationStore }),
   {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     env: { ...process.env, PORT: String(port), HOLDFAST_INSTANCE: instance },
