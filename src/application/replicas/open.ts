@@ -67,6 +67,8 @@ export async function openStore(
 
   const { address, folder, members } = listed ?? options;
   const addresses = members?.map((member) => (typeof member === 'string' ? member : member.address)) ?? [];
+  if (addresses.length > 0) requireClusterKey(context);
+
   const reportReadiness = createReadinessReporter(context);
   const observe = toAll(logCausalStoreEvents(context.log), countEvents(context.meter), reportReadiness);
   const name = options.name ?? context.name;
@@ -130,6 +132,7 @@ export async function openLog(
   options: LogOptions,
 ): Promise<ReplicatedLog> {
   checkOptions('openLog', options, logOptions);
+  requireClusterKey(context);
   const { openReplicatedLog } = await import('../../storage/replicated-log/index.ts');
 
   const {
@@ -167,6 +170,13 @@ export async function openLog(
   app.addHook('onClose', () => new Promise<void>((resolve) => log.close(resolve)));
   await numberedFolder?.recordAddress();
   return log;
+}
+
+/** Without a key, the replicas could either not reach each other, or be joined by any client. */
+function requireClusterKey({ name, env }: ServiceContext): void {
+  if (!env.hasMadeUpKey) return;
+  const text = `${name} has replicas, and other machines can reach ${env.host}: give all replicas the same CLUSTER_KEY.`;
+  throw new HoldfastError('failed_precondition', text);
 }
 
 function providedBy(

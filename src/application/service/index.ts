@@ -10,6 +10,7 @@ export {
   isCrossSiteWrite,
   refuseCrossSite,
 } from './access/cross-site.ts';
+export { refuseShortKey } from './access/exposure.ts';
 export { keyCheck } from './access/key.ts';
 export { admitsLabClients, guardUnlessLab, isLabMode } from './access/lab.ts';
 export { foreignHostMessage, isForeignHost } from './access/lab-host.ts';
@@ -39,7 +40,7 @@ export {
   messageStreamPath,
   watchedFileVariable,
 } from './lifecycle/message-route.ts';
-export { plaintextWarning, shortKeyWarnings } from './lifecycle/plaintext.ts';
+export { plaintextWarning } from './lifecycle/plaintext.ts';
 export { runProcess } from './lifecycle/process.ts';
 export { announcedHost } from './lifecycle/registration.ts';
 export { type RunOptions, runService } from './lifecycle/run.ts';

@@ -59,7 +59,9 @@ export const processesThatMayUseDatabase = (topology: Topology): ProcessSpec[] =
 /** Returns those processes by the names under which their databases are recorded. */
 export function databaseOwnersOf(topology: Topology): Map<string, ProcessSpec> {
   return new Map(
-    topology.processes.flatMap((spec) => databaseNamesOf(spec, topology).map((name) => [name, spec] as const)),
+    topology.processes.flatMap((spec) =>
+      databaseNamesOf(spec, topology).map((name) => [name, spec] as const),
+    ),
   );
 }
 

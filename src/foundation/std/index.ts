@@ -26,8 +26,8 @@ export {
   cookiesAllowedHeader,
   envelopeType,
   keyHeader,
-  userHeader,
   tokenLifetimeHeader,
+  userHeader,
 } from './headers.ts';
 export { Heap } from './heap.ts';
 export { repeatedInterruptMs } from './interrupts.ts';

@@ -64,7 +64,8 @@ function workloadOf(
   const volumeGiB = spec.deploy?.volumeGiB ?? (keepsFiles ? deploymentDefaults.volumeGiB : undefined);
   const { auth, routes } = topology.gateway;
   // A gateway stores revoked tokens, and the log of the transactions that it coordinates.
-  const isStoringGateway = role === 'gateway' && (auth !== undefined || routes.some((route) => route.transaction));
+  const isStoringGateway =
+    role === 'gateway' && (auth !== undefined || routes.some((route) => route.transaction));
   const engineVariable = (engine: string, isNeeded: boolean, own: string): string | undefined => {
     if (uses(spec, engine)) return `HOLDFAST_${engine.toUpperCase()}`;
     return isNeeded && !hasVariable(spec, own) ? own : undefined;

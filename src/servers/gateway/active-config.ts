@@ -85,7 +85,9 @@ export class ActiveGatewayConfig {
     const auth = JSON.stringify(rules.auth) ?? '';
     if (auth !== this.#auth) {
       this.#auth = auth;
-      this.users = rules.auth && new UserAuthenticator(rules.auth, { keys, calls, log, clock: host.clock, revocations });
+      this.users =
+        rules.auth &&
+        new UserAuthenticator(rules.auth, { keys, calls, log, clock: host.clock, revocations });
       if (rules.auth !== undefined) void revocations.follow();
     }
     this.#limiters = new Map(

@@ -26,6 +26,7 @@ import { webSocketPolicyCloseCode } from './forward/frames.ts';
 import { droppedRequestHeaders, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import { forwardedClientAddressOf, socketsAllowedByHostCors } from './forwarded.ts';
+import { limits } from './limits.ts';
 import {
   failedCallRefusal,
   type GatewayRefusal,
@@ -33,7 +34,6 @@ import {
   missingTokenRefusal,
   refusalResponseOf,
 } from './refusals.ts';
-import { limits } from './limits.ts';
 import { recordClientRequest } from './request-record.ts';
 import type { OpenResponse } from './revocations/revocations.ts';
 import type { ServiceLoadTracker } from './service-load.ts';
@@ -254,7 +254,8 @@ export class ProxiedRequest implements ForwardingObserver {
     if (watched === undefined) return;
 
     const { revocations } = this.#activeConfig.options;
-    if (status === switchingProtocolsStatus) this.#client.socket.once('close', () => revocations.forget(watched));
+    if (status === switchingProtocolsStatus)
+      this.#client.socket.once('close', () => revocations.forget(watched));
     else revocations.forget(watched);
   }
 

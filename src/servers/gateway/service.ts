@@ -83,7 +83,11 @@ export function gatewayService(
       warnAtStart(rules, isLab, log);
 
       const pool = new ConnectionPool(host.clock);
-      const revocations = new Revocations(host.clock, sharing.revocations, options.revocations?.(app, context));
+      const revocations = new Revocations(
+        host.clock,
+        sharing.revocations,
+        options.revocations?.(app, context),
+      );
       const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool, revocations };
       const activeConfig = new ActiveGatewayConfig({ ...parts, ...localClientOptionsOf(env) }, rules);
       current = activeConfig;
@@ -114,7 +118,8 @@ export function gatewayService(
       app.get('/status', status);
       app.get(identityKeysPath, () => keys.publicKeys);
       addRevocationRoute(app, context, revocations, () => now);
-      if (rules.auth !== undefined) await settlesWithin(host.clock, revocations.follow(), limits.revocationsAwaitedMs);
+      if (rules.auth !== undefined)
+        await settlesWithin(host.clock, revocations.follow(), limits.revocationsAwaitedMs);
     },
   });
 }

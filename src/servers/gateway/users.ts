@@ -56,7 +56,13 @@ export class UserAuthenticator {
     this.#keysAt = 'url' in keysAt ? keysAt.url : keysAt.service;
     const onRejected = ({ kind, reason }: Rejection): void =>
       this.#log.write('warn', kind, { status: 'token rejected', error: reason });
-    this.#verifier = new TokenVerifier({ ...expected, keys: source, clock, onRejected, revoked: revocations.users });
+    this.#verifier = new TokenVerifier({
+      ...expected,
+      keys: source,
+      clock,
+      onRejected,
+      revoked: revocations.users,
+    });
     this.#identityTokens = new IdentityTokenCache(new TokenIssuer('gateway', keys, clock), clock);
   }
 

@@ -4,9 +4,9 @@ import { acceptedClusterKeys } from '../../foundation/cluster-key/index.ts';
 import { deriveSigningKey, KeySet } from '../../network/identity/index.ts';
 import { type Topology, withTrustedPeers } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from '../gateway/config/source.ts';
+import type { RevocationStore } from '../gateway/revocations/store.ts';
 import { gatewayService } from '../gateway/service.ts';
 import type { ServiceDirectory } from './directory.ts';
-import type { RevocationStore } from '../gateway/revocations/store.ts';
 import { addTunnelEndpoint } from './tunnel-endpoint.ts';
 
 export interface EmbeddedGatewayOptions {

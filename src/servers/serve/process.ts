@@ -2,10 +2,10 @@ import {
   type ColocatedService,
   type Colocation,
   parseEnvironment,
+  refuseShortKey,
   type ServiceDefinition,
   type StartOptions,
   serviceLogger,
-  shortKeyWarnings,
   startColocated,
   type Variables,
   within,
@@ -16,6 +16,7 @@ import type { Logger, Metric } from '../../foundation/telemetry/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 import { claimData, dataDirOf } from '../../storage/data-folder/index.ts';
 import { databasePlace, ProcessConnections } from '../../storage/database/index.ts';
+import type { DatabaseRevocationStore } from '../gateway/revocations/store.ts';
 import { CoordinationTables, coordinationMigrationOwner } from './coordination-tables.ts';
 import { ServiceDirectory } from './directory.ts';
 import {
@@ -33,7 +34,6 @@ import { loadCoordinatorDefinition, loadServiceDefinition } from './modules.ts';
 import { DatabaseNotificationBus } from './notifications.ts';
 import { OperatorEndpoint } from './operator-endpoint.ts';
 import { planServicePlacement, type ServicePlacementPlan } from './plan.ts';
-import type { DatabaseRevocationStore } from '../gateway/revocations/store.ts';
 
 export interface MultiServiceProcessOptions extends Pick<StartOptions, 'onBug'> {
   readonly topology: Topology;
@@ -97,6 +97,8 @@ export class MultiServiceProcess {
     // Without a configured cluster key, a random one is used. No client can know it, so the internal
     // endpoints refuse all clients.
     const given = parseEnvironment(options.environment);
+    // The address of an embedding server is unknown, so it counts as public.
+    refuseShortKey({ ...given, host: address?.host ?? '0.0.0.0' });
     this.clusterKey = given.clusterKey ?? Buffer.from(host.random.bytes(32)).toString('hex');
     const environment: Variables = { ...options.environment, CLUSTER_KEY: this.clusterKey };
     this.#settings = {
@@ -220,10 +222,6 @@ export class MultiServiceProcess {
     const variables = { ...serviceEnvVariables(this.#gatewaySpec, this.#settings), ...place };
 
     const coordinatorSecret = await this.#startCoordinator();
-    // The address of an embedding server is unknown, so it counts as public.
-    for (const error of shortKeyWarnings({ host: address?.host ?? '0.0.0.0', variables })) {
-      this.#log.warn({ error });
-    }
 
     const definition = await defineEmbeddedGateway({
       coordinatorSecret,

@@ -44,6 +44,10 @@ export function kvsService({ environment, end }: KvsOptions): ServiceDefinition 
   });
 }
 
+/** The specification's replicas have no key, and accept each other on any address. */
+const specifiedEnvironmentOf = ({ env }: ServiceContext): ServiceContext['env'] =>
+  env.hasMadeUpKey ? { ...env, clusterKey: undefined, hasMadeUpKey: false } : env;
+
 async function addStore(
   app: FastifyInstance,
   context: ServiceContext,
@@ -54,14 +58,19 @@ async function addStore(
   const { folder, causalWaitMs, antiEntropyMs, quotaMiB } = environment;
   const quotaBytes = quotaMiB === undefined ? defaultQuotaBytes() : quotaMiB * bytesPerMiB;
   const place = { address: mode.address, members: isReplicated ? mode.members : [], folder };
-  const store = await openStore(app, context, {
-    ...place,
-    name: environment.storeName,
-    causalWaitMs,
-    antiEntropyMs,
-    quotaBytes,
-    onFatal: end,
-  });
+  const env = specifiedEnvironmentOf(context);
+  const store = await openStore(
+    app,
+    { ...context, env },
+    {
+      ...place,
+      name: environment.storeName,
+      causalWaitMs,
+      antiEntropyMs,
+      quotaBytes,
+      onFatal: end,
+    },
+  );
   app.register(async (scope) => {
     addKvsBodyParser(scope);
     const routes = addKeyValueRoutes(scope, store, new KvsResponseSender({ isReplicated }));
@@ -70,7 +79,7 @@ async function addStore(
     addKvsKeyVersionRoute(scope, store, context);
   });
   if (!isReplicated) return;
-  const { log, env } = context;
+  const { log } = context;
   if (mode.isAdded) log.info('its own address was added to VIEW', { address: mode.address });
   if (env.clusterKey === undefined) {
     log.warn({ error: 'CLUSTER_KEY is not set: peers are accepted without authentication.' });

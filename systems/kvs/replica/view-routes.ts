@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { CausalStore, ViewChangeResult } from 'holdfast/causal-store';
-import { guardUnlessLab, type ServiceContext } from 'holdfast/service';
+import { guardUnlessLab, refuseCrossSite, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { addressFormatHint, parseAddress } from './address.ts';
 import { bodyFieldOf, type KvsRequestBody } from './body.ts';
@@ -16,7 +16,7 @@ export function addMembershipRoutes(
   store: CausalStore,
   { env, requireKey }: Pick<ServiceContext, 'env' | 'requireKey'>,
 ): void {
-  const guard = { onRequest: guardUnlessLab(env, requireKey) };
+  const guard = { onRequest: env.hasMadeUpKey ? refuseCrossSite : guardUnlessLab(env, requireKey) };
   app.get('/view', (_request, reply) => {
     sendJson(reply, 200, JSON.stringify({ view: store.view() }));
   });

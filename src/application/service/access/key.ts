@@ -10,28 +10,29 @@ import { refuseCrossSite } from './cross-site.ts';
 
 /** The part of a service's context that its guards need. */
 export interface GuardContext {
-  readonly env: Pick<ServiceEnvironment, 'clusterKey' | 'metricsToken'>;
+  readonly env: Pick<ServiceEnvironment, 'clusterKey' | 'hasMadeUpKey' | 'metricsToken'>;
   readonly host: Pick<Host, 'serviceName'>;
 }
 
 /**
  * Guards internal endpoints, as a route's `onRequest` hook: `app.put('/internal', { onRequest: requireKey },
- * ...)`. Without a cluster key all requests pass except cross-origin browser requests. The caller must also
- * be one of `callers`.
+ * ...)`. On loopback without a cluster key, all requests pass except cross-origin browser requests. The
+ * caller must also be one of `callers`.
  */
 export function clusterKeyGuard(
-  { env: { clusterKey }, host }: GuardContext,
+  { env: { clusterKey, hasMadeUpKey }, host }: GuardContext,
   callers?: AllowedCallers,
   list?: string,
 ): onRequestHookHandler {
   const hasKey = keyCheck(clusterKey);
   const checkCaller = callerCheck(host, callers, list);
+  const refusal = hasMadeUpKey
+    ? 'This endpoint is internal, and closed because the service listens beyond loopback without CLUSTER_KEY.'
+    : `This endpoint is internal: send the cluster key in the header ${keyHeader}.`;
+
   return function (request, reply, done) {
     try {
-      if (!hasKey(request.headers)) {
-        const text = `This endpoint is internal: send the cluster key in the header ${keyHeader}.`;
-        throw new HoldfastError('unauthenticated', text);
-      }
+      if (!hasKey(request.headers)) throw new HoldfastError('unauthenticated', refusal);
       checkCaller(request);
     } catch (error) {
       return done(error as HoldfastError);

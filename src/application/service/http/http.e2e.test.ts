@@ -173,11 +173,24 @@ describe('internal endpoints', () => {
     );
   });
 
-  it('logs a stronger warning without a cluster key on a non-loopback address', async () => {
-    await startCurrentTestService(internal, { env: { HOLDFAST_REGISTRY: 'none', HOST: '0.0.0.0' } });
-    expect(currentTestService?.logged.join('')).toMatch(
-      /WARN service=S error="CLUSTER_KEY is not set and 0\.0\.0\.0 .*ANY CLIENT/,
-    );
+  const exposed = { HOLDFAST_REGISTRY: 'none', HOST: '0.0.0.0' };
+
+  it('closes the internal endpoints beyond loopback without a cluster key, also to loopback', async () => {
+    await startCurrentTestService(internal, { env: exposed });
+
+    const refused = await fetchFromCurrentTestService('/internal', { method: 'PUT' });
+    expect([refused.status, refused.body.error.message]).toEqual([
+      401,
+      expect.stringContaining('CLUSTER_KEY'),
+    ]);
+    expect((await fetchFromCurrentTestService('/metrics')).status).toBe(401);
+    expect((await fetchFromCurrentTestService('/ready')).status).toBe(200);
+    expect(currentTestService?.logged.join('')).toContain('the internal endpoints are closed');
+  });
+
+  it("leaves the internal endpoints of a lab's container open without a cluster key", async () => {
+    await startCurrentTestService(internal, { env: { ...exposed, HOLDFAST_LAB: 'container' } });
+    expect((await fetchFromCurrentTestService('/internal', { method: 'PUT' })).status).toBe(200);
   });
 });
 

@@ -27,30 +27,11 @@ export function plaintextWarning(
 
 /** Returns what a service should log at its start about who can reach its internal endpoints. */
 export function endpointExposureWarnings(definition: ServiceDefinition, env: ServiceEnvironment): string[] {
-  const warnings = [plaintextWarning(definition, env) ?? [], shortKeyWarnings(env)].flat();
-  if (env.clusterKey !== undefined) return warnings;
-
-  const withoutKey = isLoopback(env.host)
-    ? 'CLUSTER_KEY is not set: any process on this machine may use the internal endpoints.'
-    : `CLUSTER_KEY is not set and ${env.host} can be reached from other machines: ` +
-      'ANY CLIENT may use the internal endpoints. Set CLUSTER_KEY.';
-  return [...warnings, withoutKey];
-}
-
-/** Random keys of this length cannot be guessed through a port. */
-const keyLengthMin = 16;
-
-/** @internal Returns a warning for each key that other machines could guess. */
-export function shortKeyWarnings({
-  host,
-  variables,
-}: Pick<ServiceEnvironment, 'host' | 'variables'>): string[] {
-  if (isLoopback(host)) return [];
-
-  return ['CLUSTER_KEY', 'CLUSTER_KEY_SECONDARY'].flatMap((name) => {
-    const key = variables[name];
-    if (!key || key.length >= keyLengthMin) return [];
-    const problem = `${name} is shorter than ${keyLengthMin} characters, so a client could guess it`;
-    return `${problem} and use the internal endpoints. Make one with: openssl rand -hex 32`;
-  });
+  if (env.hasMadeUpKey) {
+    return [
+      `CLUSTER_KEY is not set and other machines can reach ${env.host}, so the internal endpoints are closed.`,
+    ];
+  }
+  if (env.clusterKey !== undefined) return [plaintextWarning(definition, env) ?? []].flat();
+  return ['CLUSTER_KEY is not set: any process on this machine may use the internal endpoints.'];
 }

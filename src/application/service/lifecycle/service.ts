@@ -222,7 +222,9 @@ export class ServiceRuntime implements ColocatedService {
   async #openClients(): Promise<void> {
     await this.#registry.open({ isNeededNow: this.#definition.calls !== false });
     const { discovery } = this.#registry;
-    const options = { host: this.#options.host, discovery, zone: this.#env.zone, links: this.#env };
+    // A peer without a key refuses a link that has one.
+    const links = this.#env.hasMadeUpKey ? { clusterKey: undefined } : this.#env;
+    const options = { host: this.#options.host, discovery, zone: this.#env.zone, links };
     this.#outbound = await openOutboundClients(this.#definition, {
       ...options,
       ...this.#telemetry.callsObserver,

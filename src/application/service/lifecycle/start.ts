@@ -1,6 +1,7 @@
 import { checkOptions, type KnownOptions } from '../../../foundation/std/index.ts';
 import { outsideRequestContext } from '../../../network/calls/serving/index.ts';
 import { callerNameOf, checkServiceIdentity } from '../access/callers.ts';
+import { refuseShortKey, withKeyIfExposed } from '../access/exposure.ts';
 import type { Colocation } from '../colocation.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { serviceLogger } from '../logger.ts';
@@ -53,7 +54,9 @@ async function start(
   options: ServiceRuntimeOptions,
 ): Promise<ServiceRuntime> {
   const config = readVariables(definition.env ?? {}, options.env ?? {});
-  const env = parseEnvironment(options.env ?? {}, options.listenOn);
+  const given = parseEnvironment(options.env ?? {}, options.listenOn);
+  refuseShortKey(given);
+  const env = withKeyIfExposed(given, options.host.random);
   checkServiceIdentity(definition);
 
   const log = options.log ?? serviceLogger(definition, options.host, env);

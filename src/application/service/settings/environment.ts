@@ -31,9 +31,12 @@ export interface ServiceEnvironment {
   readonly zone: string | undefined;
   /**
    * `CLUSTER_KEY`, or the first key in `CLUSTER_KEY_FILE`: required by internal endpoints. Never log it. It
-   * changes with the file, so read it for each request, or use `keyHeaders`.
+   * changes with the file, so read it for each request, or use `keyHeaders`. Beyond loopback, a service
+   * without either gets a random key.
    */
   readonly clusterKey: string | undefined;
+  /** @internal The service listens beyond loopback without a key, so `clusterKey` is one that nobody knows. */
+  readonly hasMadeUpKey?: boolean | undefined;
   /** `HOLDFAST_METRICS_TOKEN`: grants access to `/metrics` and to nothing else. */
   readonly metricsToken?: string | undefined;
   /** `HOLDFAST_FAULTS=on`: fault injection is enabled. */

@@ -1,6 +1,11 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError, statementsPath } from '../../../foundation/std/index.ts';
-import type { AnyTables, Database, DatabaseDefinition, OpenOptions } from '../../../storage/database/index.ts';
+import type {
+  AnyTables,
+  Database,
+  DatabaseDefinition,
+  OpenOptions,
+} from '../../../storage/database/index.ts';
 import type { Colocation } from '../colocation.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { internalPrefix } from '../paths.ts';
@@ -41,7 +46,11 @@ export class ServiceDatabase {
     }
     const { restoreIdOf } = await import('./open.ts');
     const { env } = context;
-    this.#database = await openDeclaredDatabase(context, { ...declared, onQuery, connections: colocation?.connections });
+    this.#database = await openDeclaredDatabase(context, {
+      ...declared,
+      onQuery,
+      connections: colocation?.connections,
+    });
     return { ...context, database: this.#database, restoreId: restoreIdOf(env.variables) };
   }
 

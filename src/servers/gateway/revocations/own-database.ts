@@ -25,10 +25,12 @@ export function ownRevocationStore(app: FastifyInstance, context: ServiceContext
   const database: RevocationDatabase = {
     open() {
       const definition = { migrations, poolSize: limits.revocationConnections };
-      opened ??= outsideRequestContext(openDeclaredDatabase, context, definition).catch((error: unknown) => {
-        opened = undefined;
-        throw error;
-      });
+      opened ??= outsideRequestContext(openDeclaredDatabase, context, definition).catch(
+        (error: unknown) => {
+          opened = undefined;
+          throw error;
+        },
+      );
       return opened;
     },
     report: (status, error) => log.write('error', status, { status, error }),

@@ -1,5 +1,10 @@
 import type { FastifyInstance } from 'fastify';
-import { callerCheck, callerOf, everyService, type ServiceContext } from '../../../application/service/index.ts';
+import {
+  callerCheck,
+  callerOf,
+  everyService,
+  type ServiceContext,
+} from '../../../application/service/index.ts';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { GatewayRules } from '../config/index.ts';
@@ -17,7 +22,8 @@ export function addRevocationRoute(
     { onRequest: requireCaller('*') },
     async ({ params, query, socket }, reply) => {
       const hasIdentity = callerOf({ socket }) !== undefined;
-      if (hasIdentity) callerCheck(host, issuersOf(rules()), 'the services that issue its tokens')({ socket });
+      if (hasIdentity)
+        callerCheck(host, issuersOf(rules()), 'the services that issue its tokens')({ socket });
 
       await revocations.revoke(params.user, revokedUntilMs(query.until_ms, host.clock));
       return reply.code(204).send();

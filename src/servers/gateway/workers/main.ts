@@ -13,7 +13,11 @@ const channel = must(parentPort, 'channel to the first worker');
 
 const instance = `${process.env.HOLDFAST_INSTANCE ?? 'gateway'}.${number}`;
 const service = await startService(
-  gatewayService(await openGatewayConfigSource(process.env), { sharing, isFurtherWorker: true, revocations: ownRevocationStore }),
+  gatewayService(await openGatewayConfigSource(process.env), {
+    sharing,
+    isFurtherWorker: true,
+    revocations: ownRevocationStore,
+  }),
   {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     env: { ...process.env, PORT: String(port), HOLDFAST_INSTANCE: instance },

@@ -7,6 +7,7 @@ import type { GatewayConfig, RouteTerms } from '../../../../operations/topology/
 import { ActiveGatewayConfig } from '../../active-config.ts';
 import { gatewayDefaultsFromEnv, resolveGatewayRules } from '../../config/index.ts';
 import { ConnectionPool } from '../../forward/pool.ts';
+import { Revocations } from '../../revocations/revocations.ts';
 import { createCrossWorkerState } from '../../workers/sharing.ts';
 import { forwardGrpc } from '../forward.ts';
 import {
@@ -55,12 +56,14 @@ export class GrpcGatewayFixture {
     const sharing = await createCrossWorkerState(1, grpcTestHost.random);
     const keys = new KeySet([sharing.signingKey]);
     const pool = new ConnectionPool(grpcTestHost.clock);
+    const revocations = new Revocations(grpcTestHost.clock, sharing.revocations, undefined);
+    this.revocations = revocations;
     const gateway = await startUnderTest(
       {
         forwardGrpc({ log }) {
           const rules = resolveGatewayRules({ routes, ...config }, gatewayDefaultsFromEnv({}));
           const activeConfig = new ActiveGatewayConfig(
-            { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing },
+            { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing, revocations },
             rules,
           );
           return (call) => forwardGrpc(call, activeConfig, connections);
