@@ -23,11 +23,6 @@ export interface PostgresOptions
   readonly serviceMigrations?: Migrations | undefined;
 }
 
-const effects: ReadonlyMap<string, string> = new Map([
-  ['channel_binding', 'is used if the server offers it'],
-  ['sslmode', 'means verify-full'],
-]);
-
 /** Connects to the hosts of `url`. Rejects if none of them is a primary. */
 export async function openPostgres(
   url: string,
@@ -149,8 +144,7 @@ async function connect(
   const holders = new Set<SemaphorePermitHolder>();
   const cluster = new PostgresHostGroup(url, { ...options, holders });
   for (const name of cluster.servers[0]?.settings.ignored ?? []) {
-    const effect = effects.get(name) ?? 'has no effect';
-    warn(`In DATABASE_URL, ${name} is not supported as given, and ${effect}.`);
+    warn(`In DATABASE_URL, ${name} is not supported as given, and has no effect.`);
   }
 
   try {

@@ -4,11 +4,13 @@ import { HeldByTransaction } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore, type SemaphorePermitHolder } from '../semaphore.ts';
+import { ChannelBoundClient } from './channel-binding.ts';
 import { parserForTypeOid } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
 import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
 import {
   explainTlsError,
+  isTlsRefusedError,
   isTlsRequiredError,
   isTlsUnsupportedError,
   type PostgresUrlSettings,
@@ -62,7 +64,8 @@ export class ConnectionPool {
       `SET idle_in_transaction_session_timeout = ${isDebugged ? 0 : limits.idleInTransactionMsMax}`;
     this.#pool = new pg.Pool({
       connectionString: url.connectionString,
-      enableChannelBinding: url.usesChannelBinding,
+      enableChannelBinding: url.channelBinding !== 'disable',
+      ...(url.channelBinding === 'require' && { Client: ChannelBoundClient }),
       pipeline: true,
       max: poolSize + reserve,
       connectionTimeoutMillis: url.connectTimeoutMs || limits.connectTimeoutMs,
@@ -127,14 +130,19 @@ export class ConnectionPool {
     try {
       return await this.#pool.connect();
     } catch (error) {
-      const { isTlsOpen, plaintextString } = this.#url;
-      // Switch to TLS if the server demands it, as libpq does for a URL without `sslmode`. Heroku and RDS
-      // hand out such URLs.
-      if (isTlsOpen && isTlsRequiredError(error)) this.#pool.options.ssl = { rejectUnauthorized: false };
-      else if (plaintextString && isTlsUnsupportedError(error))
-        this.#pool.options.connectionString = plaintextString;
-      else throw explainTlsError(error);
+      const connectionString = this.#alternativeAfter(error);
+      if (connectionString === undefined) throw explainTlsError(error);
+
+      this.#pool.options.connectionString = connectionString;
       return this.#pool.connect();
     }
+  }
+
+  /** Where the URL leaves the choice, the pool keeps the way, with or without TLS, that the server accepts. */
+  #alternativeAfter(error: unknown): string | undefined {
+    const { connectionString, plaintextString, isTlsOpen } = this.#url;
+    if (plaintextString === undefined) return undefined;
+    if (isTlsUnsupportedError(error) || (isTlsOpen && isTlsRefusedError(error))) return plaintextString;
+    return isTlsRequiredError(error) ? connectionString : undefined;
   }
 }

@@ -72,11 +72,8 @@ it.each([
   expect(await selectRows(db, select)).toEqual([{ count: size + 1 }]);
 });
 
-it('TLS is used where it is demanded, and a failed verification says what to add', async () => {
-  const { primary } = await removeAfterTest(PostgresCluster.start({ replicas: 0 }));
-  const open = (query) => openTestDatabaseWithMigrations({ url: `${primary.url}?${query}` }, []);
-  await expect(open('sslmode=require')).rejects.toThrow('set sslmode=disable');
-  expect(await selectRows(await open('sslmode=prefer'), 'SHOW ssl')).toEqual([{ ssl: 'off' }]);
+/** Restarts the server with a new certificate and these rules, and returns the certificate's file. */
+async function enableTls(primary, rules) {
   const [key, certificate] = ['server.key', 'server.crt'].map((name) => join(primary.folder, name));
   const request = 'req -x509 -nodes -subj /CN=provider -newkey ec -pkeyopt ec_paramgen_curve:P-256'.split(
     ' ',
@@ -85,9 +82,18 @@ it('TLS is used where it is demanded, and a failed verification says what to add
   const { uid, gid } = statSync(primary.folder);
   chownSync(key, uid, gid);
   await primary.ask('ALTER SYSTEM SET ssl = on');
-  writeFileSync(join(primary.folder, 'pg_hba.conf'), 'hostssl all all 127.0.0.1/32 trust\n');
+  writeFileSync(join(primary.folder, 'pg_hba.conf'), rules);
   await primary.stop();
   await primary.start();
+  return certificate;
+}
+
+it('TLS is used where it is demanded, and a failed verification says what to add', async () => {
+  const { primary } = await removeAfterTest(PostgresCluster.start({ replicas: 0 }));
+  const open = (query) => openTestDatabaseWithMigrations({ url: `${primary.url}?${query}` }, []);
+  await expect(open('sslmode=require')).rejects.toThrow('set sslmode=disable');
+  expect(await selectRows(await open('sslmode=prefer'), 'SHOW ssl')).toEqual([{ ssl: 'off' }]);
+  const certificate = await enableTls(primary, 'hostssl all all 127.0.0.1/32 trust\n');
 
   for (const mode of ['prefer', 'require', 'verify-full']) {
     await expect(open(`sslmode=${mode}`)).rejects.toThrow(/sslrootcert=.*sslmode=no-verify/);
@@ -101,5 +107,32 @@ it('TLS is used where it is demanded, and a failed verification says what to add
   ]) {
     const select = 'SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
     expect(await selectRows(await open(query), select)).toEqual([{ ssl: true }]);
+  }
+});
+
+it('TLS is preferred without sslmode, and channel_binding=require is enforced', async () => {
+  const { primary } = await removeAfterTest(PostgresCluster.start({ replicas: 0 }));
+  const methods = { bound: 'scram-sha-256', clear: 'password', trusted: 'trust', plain: 'trust' };
+  for (const user of Object.keys(methods))
+    await primary.ask(`CREATE ROLE ${user} SUPERUSER LOGIN PASSWORD 'secret'`);
+  const rules = Object.entries(methods).map(
+    ([user, method]) => `host all ${user} 127.0.0.1/32 ${method}\n`,
+  );
+  await enableTls(primary, `hostssl all plain all reject\n${rules.join('')}host all all all trust\n`);
+
+  async function isEncrypted(user, query = '') {
+    const url = `${primary.url}?user=${user}&password=secret&schema=${user}&${query}`;
+    const db = await openTestDatabaseWithMigrations({ url }, []);
+    return (await selectRows(db, 'SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()'))[0].ssl;
+  }
+
+  expect([await isEncrypted('clear'), await isEncrypted('plain')]).toEqual([true, false]);
+  expect(await isEncrypted('bound', 'channel_binding=require')).toBe(true);
+  for (const [user, more] of [
+    ['clear', ''],
+    ['trusted', ''],
+    ['bound', '&sslmode=disable'],
+  ]) {
+    await expect(isEncrypted(user, `channel_binding=require${more}`)).rejects.toThrow('SCRAM-SHA-256-PLUS');
   }
 });

@@ -1,4 +1,4 @@
-import { describeError } from '../../../foundation/std/index.ts';
+import { describeError, HoldfastError, nearest } from '../../../foundation/std/index.ts';
 
 /** The connection settings parsed from a single-host URL. */
 export interface PostgresUrlSettings {
@@ -7,15 +7,12 @@ export interface PostgresUrlSettings {
   readonly schema: string | undefined;
   readonly poolSize: number | undefined;
   readonly connectTimeoutMs: number | undefined;
-  readonly usesChannelBinding: boolean;
+  readonly channelBinding: 'disable' | 'prefer' | 'require';
   /** Whether named prepared statements may be used. */
   readonly mayPrepare: boolean;
-  /** Whether the URL leaves TLS unspecified, in which case TLS is used only if the server requires it. */
+  /** Whether the URL leaves TLS unspecified. It is then preferred, and the server is not verified. */
   readonly isTlsOpen: boolean;
-  /**
-   * The connection string to fall back to if the server offers no TLS. It is set only if the URL allows that
-   * fallback.
-   */
+  /** The connection string to fall back to if the server offers no TLS, if the URL allows that. */
   readonly plaintextString: string | undefined;
   /** Parameters that have no effect. */
   readonly ignored: readonly string[];
@@ -34,8 +31,11 @@ const understood: Readonly<Record<string, RegExp>> = {
   connection_limit: /^[1-9]\d{0,5}$/,
   connect_timeout: /^\d{1,6}$/,
   sslmode: /^(disable|allow|prefer|require|verify-ca|verify-full|no-verify)$/,
-  sslaccept: /^strict$/,
-  channel_binding: /^(disable|prefer)$/,
+  sslaccept: /^(strict|accept_invalid_certs)$/,
+  sslcompression: /^0$/,
+  sslsni: /^1$/,
+  ssl_min_protocol_version: /^TLSv1(\.[12])?$/,
+  channel_binding: /^(disable|prefer|require)$/,
   target_session_attrs: /^(any|read-write|primary)$/,
   client_encoding: /^utf-?8$/i,
   gssencmode: /^(disable|prefer)$/,
@@ -44,7 +44,7 @@ const understood: Readonly<Record<string, RegExp>> = {
   supa: /./,
 };
 
-/** Interprets the parameters of libpq and Prisma. */
+/** Interprets the parameters of libpq and Prisma. Throws `invalid_argument`, without showing the URL. */
 export function parsePostgresUrlSettings(text: string, ignoresSchema = false): PostgresUrlSettings {
   const url = new URL(text);
   const given = new Map([...url.searchParams].filter(([, value]) => value !== ''));
@@ -52,8 +52,23 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
     Object.hasOwn(understood, name) && understood[name]?.test(given.get(name) ?? '') === true;
   const numberOf = (name: string) => (isUnderstood(name) ? Number(given.get(name)) : undefined);
   const schema = ignoresSchema ? undefined : schemaFromUrl(text);
+
+  const ignored = [...given.keys()].filter((name) => !passed.has(name) && !isUnderstood(name));
+  const unenforced = ignored.find(isAboutSecurity);
+  if (unenforced !== undefined) {
+    const text = `In DATABASE_URL, ${unenforced} cannot be enforced as written: correct it, or remove it.`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+
   const kept = new Map([...given].filter(([name]) => passed.has(name) || name === 'sslmode'));
-  const mayBePlaintext = translateTls(kept, given, given.get('host') ?? url.hostname);
+  const host = given.get('host') ?? url.hostname;
+  const channelBinding = (given.get('channel_binding') ??
+    'disable') as PostgresUrlSettings['channelBinding'];
+  const isTlsOpen = leavesTlsOpen(kept, given, host);
+  // Only without `uselibpqcompat` does `pg` know this mode.
+  if (isTlsOpen) kept.set('sslmode', 'no-verify').delete('uselibpqcompat');
+  const mayBePlaintext = (translateTls(kept, given, host) || isTlsOpen) && channelBinding !== 'require';
+
   if (given.has('dbname')) url.pathname = `/${given.get('dbname')}`;
   const withParameters = (parameters: ReadonlyMap<string, string>): string => {
     url.search = [...parameters].map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&');
@@ -66,11 +81,29 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
     schema,
     poolSize: numberOf('connection_limit'),
     connectTimeoutMs: seconds === undefined ? undefined : seconds * 1_000,
-    usesChannelBinding: /^(prefer|require)$/.test(given.get('channel_binding') ?? ''),
+    channelBinding,
     mayPrepare: given.get('pgbouncer') !== 'true' && given.get('statement_cache_size') !== '0',
-    isTlsOpen: ![...kept.keys()].some((name) => name.startsWith('ssl')) && !process.env.PGSSLMODE,
-    ignored: [...given.keys()].filter((name) => !passed.has(name) && !isUnderstood(name)),
+    isTlsOpen,
+    ignored,
   };
+}
+
+const securityWords = ['ssl', 'tls', 'gss', 'krb', 'require', 'channel', 'encrypt'];
+
+/** Whether a parameter asks for protection, also if it is misspelled. */
+function isAboutSecurity(name: string): boolean {
+  const word = name.toLowerCase();
+  const isMisspelled = nearest(word, ['sslmode', 'sslrootcert', 'channel_binding']) !== undefined;
+  return isMisspelled || securityWords.some((each) => word.includes(each));
+}
+
+type Parameters = ReadonlyMap<string, string>;
+
+/** A Unix socket has no TLS. */
+function leavesTlsOpen(kept: Parameters, given: Parameters, host: string): boolean {
+  const isSocket = /^(\/|%2f)/i.test(host || (process.env.PGHOST ?? ''));
+  const isSpecified = ['ssl', 'sslmode', 'sslcert', 'sslkey', 'sslrootcert'].some((name) => kept.has(name));
+  return !isSocket && !isSpecified && given.get('sslaccept') !== 'strict' && !process.env.PGSSLMODE;
 }
 
 /** Returns the schema that a URL with any number of hosts names. */
@@ -117,6 +150,10 @@ export const isTlsRequiredError = (error: unknown): boolean =>
 
 export const isTlsUnsupportedError = (error: unknown): boolean =>
   /does not support SSL/.test(describeError(error));
+
+/** Whether the server has TLS, but not for this client, for example because of a `hostnossl` rule. */
+export const isTlsRefusedError = (error: unknown): boolean =>
+  error instanceof Error && /pg_hba\.conf.*SSL (encryption|on)|SSL routines/.test(error.message);
 
 /** Extends a TLS error with advice on what to change in the URL. */
 export function explainTlsError(error: unknown): unknown {

@@ -92,7 +92,9 @@ export class SimulatedDatabases {
 function markedAsEngine(place: Opened[0]): Opened[0] {
   if (!('url' in place)) return place;
   const separator = place.url.includes('?') ? '&' : '?';
-  return { ...place, url: `${place.url}${separator}application_name=${enginePostgresApplicationName}` };
+  // The simulated server asks for no password, so there is nothing to protect.
+  const parameters = `application_name=${enginePostgresApplicationName}&sslmode=disable&channel_binding=disable`;
+  return { ...place, url: place.url + separator + parameters };
 }
 
 export const sqliteProcessName = 'sqlite';
