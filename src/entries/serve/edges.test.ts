@@ -51,13 +51,13 @@ const hosts = {
         .use(guarded, (_, response) => response.sendStatus(401))
         .use(listener),
     ),
-  Fastify({ listener }) {
+  Fastify(holdfast) {
     const app = fastify();
     app.addHook('onRequest', ({ url }, reply, done) => {
       if (guarded.some((prefix) => url.startsWith(prefix))) reply.code(401).send();
       else done();
     });
-    app.addHook('onRequest', ({ raw }, reply, done) => listener(raw, reply.raw, done));
+    app.register(holdfast.fastify);
     onTestFinished(() => app.close());
     return app.listen({ host: '127.0.0.1', port: 0 });
   },

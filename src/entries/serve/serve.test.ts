@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createClient } from '@connectrpc/connect';
 import express from 'express';
-import { fastify } from 'fastify';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocket } from 'ws';
 import * as z from 'zod';
@@ -84,18 +83,6 @@ it('carries gRPC calls and streams between its services', async () => {
   const serving = 1;
   expect(await client.check()).toBe(serving);
   expect(await client.watch()).toBe(serving);
-});
-
-it('serves its routes inside Fastify', async () => {
-  const holdfast = await serveForTest([greeter]);
-  const app = fastify().get('/own', () => 'of Fastify');
-  app.addHook('onRequest', (request, reply, done) => holdfast.listener(request.raw, reply.raw, done));
-  const url = await app.listen({ host: '127.0.0.1', port: 0 });
-  onTestFinished(() => app.close());
-
-  const response = await fetch(`${url}/greetings`, { method: 'POST', body: '{"name":"Ada"}' });
-  expect(await response.json()).toMatch(/^Hello, Ada/);
-  expect(await (await fetch(`${url}/own`)).text()).toBe('of Fastify');
 });
 
 it('is a whole server by itself, and responds 503 once it has stopped', async () => {

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { resolve } from 'node:path';
 import type { Duplex } from 'node:stream';
+import type { FastifyPluginCallback } from 'fastify';
 import { type Api, type Client, createClient } from '../../application/api/index.ts';
 import type { Variables } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
@@ -9,6 +10,7 @@ import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { createCalls } from '../../network/calls/index.ts';
 import {
   EmbeddedRequestListener,
+  fastifyPluginOf,
   MultiServiceProcess,
   openProject,
   type ProjectConfigSource,
@@ -31,6 +33,8 @@ export interface Served extends AsyncDisposable {
    * to the other server.
    */
   readonly listener: (request: IncomingMessage, response: ServerResponse, next?: () => void) => void;
+  /** A plugin that mounts the routes in Fastify, behind the server's hooks up to `preHandler`. */
+  readonly fastify: FastifyPluginCallback;
   /**
    * A listener for the server's `upgrade` event, for WebSockets. The server's middleware does not run for a
    * handshake. A request that cannot be upgraded goes back to the server as an ordinary one.
@@ -70,12 +74,13 @@ export async function serve(source: ProjectConfigSource, options: ServeOptions =
   const { clusterKey, directory } = served;
   const discovery = directory.discoveryFor(operatorIdentity);
   const calls = createCalls({ host, discovery, links: { clusterKey } });
-  const { listener, upgrade } = new EmbeddedRequestListener(served, project.topology.gateway);
+  const embedded = new EmbeddedRequestListener(served, project.topology.gateway);
   const stop = (): Promise<void> => served.drain().finally(() => calls.close());
 
   return {
-    listener,
-    upgrade,
+    listener: embedded.listener,
+    fastify: fastifyPluginOf(embedded),
+    upgrade: embedded.upgrade,
     client: (api) =>
       createClient(api, (name, request) => calls.request(name, request), clusterKey, calls.fetch),
     database(name) {

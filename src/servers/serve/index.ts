@@ -1,3 +1,4 @@
+export { fastifyPluginOf } from './fastify-plugin.ts';
 export { EmbeddedRequestListener } from './listener.ts';
 export { MultiServiceProcess } from './process.ts';
 export { openProject, type ProjectConfigSource } from './project.ts';

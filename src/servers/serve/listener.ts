@@ -46,7 +46,7 @@ export class EmbeddedRequestListener {
   }
 
   readonly listener = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
-    if (next !== undefined && !this.#isRouted(request)) {
+    if (next !== undefined && !this.isRouted(request)) {
       next();
       return;
     }
@@ -83,10 +83,10 @@ export class EmbeddedRequestListener {
     return local === undefined || (local.acceptsWebSockets() && protocol === 'websocket');
   }
 
-  #isRouted({ method = '', url = '', headers }: IncomingMessage): boolean {
+  readonly isRouted = ({ method = '', url = '', headers }: IncomingMessage): boolean => {
     const wanted = method === 'OPTIONS' ? (headers['access-control-request-method'] ?? method) : method;
     return url.startsWith(internalPrefix) || this.#table.find(wanted, url).kind === 'route';
-  }
+  };
 
   #spellingOf({ method = '', url = '', baseUrl = '', originalUrl = '' }: MountedRequest): PathSpelling {
     const found = this.#table.find(method, url);
