@@ -182,7 +182,7 @@ describe('gRPC through the gateway', () => {
     await expect(call).rejects.toMatchObject({ code: 'unimplemented' });
   });
 
-  it('rejects a missing or invalid token, and forwards the identity of a valid one', async () => {
+  it('rejects a missing or invalid token, forwards a valid one, and ends its stream at a revocation', async () => {
     const keys = new KeySet([await createSigningKey()]);
     const authen = await startHttpUpstream((_, response) => response.end(JSON.stringify(keys.publicKeys)));
     let heard: GrpcCall['headers'] = {};
@@ -205,6 +205,16 @@ describe('gRPC through the gateway', () => {
     const token = await issuer.issue({ user: '7', audience: 'gateway', lifetimeMs: 60_000 });
     expect(await ask({ authorization: `Bearer ${token}` })).toBeUndefined();
     expect(heard[identityHeader]).toEqual(expect.stringMatching(/^ey/));
+
+    async function* endless() {
+      yield { value: 'first' };
+      await new Promise(() => {});
+    }
+    const headers = { authorization: `Bearer ${token}` };
+    const replies = stage.client(service.address).chat(endless(), { headers })[Symbol.asyncIterator]();
+    await replies.next();
+    await stage.revocations.revoke('7', grpcTestHost.clock.wallMs());
+    await expect(replies.next()).rejects.toMatchObject({ code: 'unauthenticated' });
   });
 
   it("applies the route's rate limit per client address behind a trusted proxy", async () => {

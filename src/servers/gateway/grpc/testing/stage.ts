@@ -20,6 +20,8 @@ import {
 
 /** Instances, a gateway and its clients, all taken down by `clear`. */
 export class GrpcGatewayFixture {
+  /** Those of the latest gateway. */
+  revocations: Revocations | undefined;
   readonly #cleanups: (() => unknown)[] = [];
 
   later(cleanup: () => unknown): void {
