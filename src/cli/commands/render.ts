@@ -72,6 +72,8 @@ export const runRenderCommand: CliCommandHandler = async (invocation) => {
     const manifests = target === 'compose' ? undefined : renderKubernetes(deployment, settings);
     const place = manifests === undefined ? home : resolve(folder, options.out ?? join(home, 'kubernetes'));
 
+    if (manifests !== undefined && tlsSecret === undefined) refuseToDropTls(place, manifests.files);
+
     const added = addMissing(home, target === 'compose');
     const build = composeBuildConfigOf(home);
     write(place, manifests?.files ?? new Map([['compose.yaml', renderCompose(deployment, image, build)]]));
@@ -165,6 +167,17 @@ async function onSqlite(
       err.line(`Cannot determine whether ${spec.service} uses SQLite, so check that: ${report.error}`);
   }
   return services;
+}
+
+function refuseToDropTls(place: string, files: ReadonlyMap<string, string>): void {
+  const hasTls = (file: string): boolean =>
+    existsSync(file) && readFileSync(file, 'utf8').includes('HOLDFAST_TLS_CERT');
+  if (![...files.keys()].some((name) => hasTls(join(place, name)))) return;
+
+  throw commandError(
+    `The files in ${place} have TLS, and the new ones would have none. Pass --tls as before. ` +
+      'To turn TLS off, delete those files first.',
+  );
 }
 
 /** Writes nothing if that would replace a file that was written by hand. */

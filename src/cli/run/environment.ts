@@ -62,6 +62,7 @@ export function deployedProcessEnvVariables(
     ...frontPageVariables(spec, topology),
     ...own,
     ...given,
+    ...(topology.production && { HOLDFAST_PRODUCTION: 'true' }),
     ...(topology.network?.trustedNetwork && { HOLDFAST_TRUSTED_NETWORK: 'true' }),
     ...(topology.network?.serviceIdentity && { HOLDFAST_SERVICE_IDENTITY: 'on' }),
     ...programVariables(spec),

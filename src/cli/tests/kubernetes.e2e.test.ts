@@ -137,3 +137,15 @@ it('lets only the proxies and the scraper in, and refuses an ingress without its
     expect(refused).toMatchObject({ code: 2, err: expect.stringContaining(sentence) });
   }
 });
+
+it('does not replace files that have TLS with files that have none', async () => {
+  const folder = await project('');
+  await render(folder, '--tls shop-tls');
+  const read = () => readFileSync(join(folder.path, 'kubernetes', 'service-orders.yaml'), 'utf8');
+  const before = read();
+
+  const { code, err } = await folder.run('render', 'kubernetes', '--name=shop');
+
+  expect([code, err, read()]).toEqual([1, expect.stringContaining('Pass --tls as before'), before]);
+  expect(before).toContain('HOLDFAST_PRODUCTION');
+});

@@ -101,7 +101,7 @@ export class TopologyRun {
       dataFolder,
       gateway: topology.gateway,
       workingFolder: dirname(options.configFile),
-      environment,
+      environment: { ...environment, ...(topology.production && { HOLDFAST_PRODUCTION: 'true' }) },
     };
     const say = (text: string): void => this.#log.own(text);
     this.#fleet = new ProcessFleet(specs, {

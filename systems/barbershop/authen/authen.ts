@@ -40,7 +40,8 @@ export async function createAuthenComponents(
   const { clock, random } = context.host;
   const { database, guard } = context;
   const nowMs = (): number => Math.floor(clock.wallMs());
-  await openShop(database, isServed ? 'managed' : 'open', isLabMode(context.env));
+  const isReal = isServed || context.env.variables.HOLDFAST_PRODUCTION === 'true';
+  await openShop(database, isReal ? 'managed' : 'open', isLabMode(context.env));
   const keys = await openSigningKeys(database, clock, context.restoreId);
   const changes = new UserChangeFeed(database, clock);
   const users = new UserRepository(database, changes, guard);

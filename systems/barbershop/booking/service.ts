@@ -8,7 +8,6 @@ import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { scrubBeforeStop } from '../deletion/scrub.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { AppointmentChanged, AppointmentErased, EmailVerified, UserDeleted } from '../events.ts';
-import { warnOfExposedPassword } from '../mail/security.ts';
 import { detailErrorBody, handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import {
   type AuthenticatedCaller,
@@ -63,9 +62,8 @@ import { bookingVariables, requireNumberInTexts } from './variables.ts';
 async function start(
   context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard' | 'config'>,
 ): Promise<BookingState> {
-  const { database, guard, config, log } = context;
+  const { database, guard, config } = context;
   requireNumberInTexts(config);
-  await warnOfExposedPassword(config, log);
   await ensureShopIdentity(database);
 
   const check = createGrpcUserLookup(context);

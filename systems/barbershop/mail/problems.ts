@@ -24,12 +24,14 @@ const authenticationRequired = 530;
 
 export function mailProblemOf({ code, command, response = '', responseCode }: SmtpError): MailProblem {
   const status = /^\d{3}[ -]([45]\.\d+\.\d+)/.exec(response)?.[1];
-  const codes = [responseCode ?? code, status].filter(Boolean).join(' ');
+  const lacksTls = code === 'ETLS';
+  const codes = lacksTls ? 'STARTTLS' : [responseCode ?? code, status].filter(Boolean).join(' ');
   const problem = (cause: StaffProblemCode, retryMs = Number.POSITIVE_INFINITY): MailProblem => ({
     ...staffProblem(cause, codes),
     retryMs,
   });
 
+  if (lacksTls) return problem('mail_unreachable');
   if (code === 'EAUTH' || responseCode === authenticationRequired) return problem('mail_login_refused');
   if (responseCode === undefined) return problem('mail_unreachable');
   if (responseCode < 500) return problem('mail_deferred');

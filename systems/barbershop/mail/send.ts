@@ -8,6 +8,7 @@ import { digestOf } from '../quotas.ts';
 import { refusalError } from '../responses.ts';
 import { type Letter, letterAsHtml, letterAsText } from './letter.ts';
 import { type MailProblem, mailProblemOf, type SmtpError } from './problems.ts';
+import { needsTlsForPassword } from './security.ts';
 import { type MailSettings, publicOriginOf, readSender } from './settings.ts';
 
 export interface Mail extends Letter {
@@ -86,6 +87,7 @@ async function sendBySmtp(url: string, message: SendMailOptions): Promise<MailPr
     const timeoutMs = limits.smtpTimeoutMs;
     await createTransport({
       url,
+      ...(needsTlsForPassword(url) && { requireTLS: true }),
       connectionTimeout: timeoutMs,
       greetingTimeout: timeoutMs,
       socketTimeout: 3 * timeoutMs,

@@ -53,7 +53,7 @@ async function parseMail(raw: Buffer) {
 }
 
 /** Starts an SMTP server on a free port of loopback. */
-export async function startMailServer() {
+export async function startMailServer(options = {}) {
   const unread: Awaited<ReturnType<typeof parseMail>>[] = [];
   /** Every mail by its id. Like a mailbox, it drops a repetition. */
   const received = new Map();
@@ -78,6 +78,7 @@ export async function startMailServer() {
       await state.beforeReply?.(mail);
       done();
     },
+    ...options,
   });
   server.on('error', () => {});
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -133,6 +133,7 @@ function variablesOf(workload: DeploymentWorkload, { project, tlsSecret, ingress
   const field = (fieldPath: string): object => ({ fieldRef: { fieldPath } });
   const values = {
     ...workload.env,
+    HOLDFAST_PRODUCTION: 'true',
     HOLDFAST_DRAIN_DELAY_MS: String(deploymentDefaults.drainDelayMs),
     ...(tlsSecret
       ? {
