@@ -97,19 +97,8 @@ export function gatewayService(
         if (workersAt === undefined) return front;
         return new GatewayWorkerPool({ clock: host.clock, log, sharing, port: workersAt }).join(front);
       });
-      let now = rules;
-      app.get('/_holdfast/gateway', { onRequest: requireKey }, () => gatewayState(now, source.file));
-      source.watch({
-        clock: host.clock,
-        changed(next) {
-          now = next;
-          warnAfterChange(rules, next, log);
-          activeConfig.adopt(next);
-          coordinator.adopt(next.transactions).catch((error) => log.error({ status: 'error', error }));
-          log.info('rules changed', { routes: next.routes.length });
-        },
-        refused: (why) => log.error({ status: 'rules not changed', error: why }),
-      });
+      const rulesNow = followRules(source, activeConfig);
+      app.get('/_holdfast/gateway', { onRequest: requireKey }, () => gatewayState(rulesNow(), source.file));
       app.addHook('onClose', async () => {
         source.close();
         revocations.close();
@@ -117,11 +106,31 @@ export function gatewayService(
       });
       app.get('/status', status);
       app.get(identityKeysPath, () => keys.publicKeys);
-      addRevocationRoute(app, context, revocations, () => now);
+      addRevocationRoute(app, context, revocations, rulesNow);
       if (rules.auth !== undefined)
         await settlesWithin(host.clock, revocations.follow(), limits.revocationsAwaitedMs);
     },
   });
+}
+
+/** Adopts every change of the rules, and returns a function that gives the current ones. */
+function followRules(source: GatewayConfigSource, activeConfig: ActiveGatewayConfig): () => GatewayRules {
+  const { coordinator, host, log } = activeConfig.options;
+  const atStart = source.rules;
+  let now = atStart;
+
+  source.watch({
+    clock: host.clock,
+    changed(next) {
+      now = next;
+      warnAfterChange(atStart, next, log);
+      activeConfig.adopt(next);
+      coordinator.adopt(next.transactions).catch((error) => log.error({ status: 'error', error }));
+      log.info('rules changed', { routes: next.routes.length });
+    },
+    refused: (why) => log.error({ status: 'rules not changed', error: why }),
+  });
+  return () => now;
 }
 
 /** What depends on whether a client calls the gateway by a local name. */

@@ -26,8 +26,8 @@ const timerMsMax = 2 ** 31 - 1;
 export class StreamOrFileHandlerRunner {
   readonly #context: ServiceContext;
   /**
-   * The streams that a drain or their token's expiry ends at once: those that can be resumed, and those that wait indefinitely for
-   * notifications (feeds).
+   * The streams that a drain or their token's expiry ends at once: those that can be resumed, and those that
+   * wait indefinitely for notifications (feeds).
    */
   readonly #streams = new Set<AbortController>();
   /** The cleanup that `close` waits for: generators that are ending, and deletions of temporary files. */

@@ -11,7 +11,7 @@ export interface OpenResponse {
   cut(): void;
 }
 
-/** The revoked users, as one worker of a gateway knows them. A revocation ends what its tokens have opened. */
+/** The revoked users, as one worker knows them. A revocation ends what its tokens have opened. */
 export class Revocations {
   readonly users: RevokedUsers = new RevokedUsers();
   /** False while the stored revocations have not been read, so that no token can be accepted. */
