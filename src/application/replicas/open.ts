@@ -175,7 +175,7 @@ export async function openLog(
 /** Without a key, the replicas could either not reach each other, or be joined by any client. */
 function requireClusterKey({ name, env }: ServiceContext): void {
   if (!env.hasMadeUpKey) return;
-  const text = `${name} has replicas, and other machines can reach ${env.host}: give all replicas the same CLUSTER_KEY.`;
+  const text = `Other machines can reach ${env.host}, so the replicas of ${name} need CLUSTER_KEY. Set it.`;
   throw new HoldfastError('failed_precondition', text);
 }
 

@@ -96,12 +96,13 @@ export class TopologyRun {
       collector: addressesOf('collector')[0],
       console: () => ({ controlPort: this.#controlPort, controlKey, token: this.#token }),
       clusterKey,
+      isProduction: topology.production,
       faults: refusal === undefined,
       broken,
       dataFolder,
       gateway: topology.gateway,
       workingFolder: dirname(options.configFile),
-      environment: { ...environment, ...(topology.production && { HOLDFAST_PRODUCTION: 'true' }) },
+      environment,
     };
     const say = (text: string): void => this.#log.own(text);
     this.#fleet = new ProcessFleet(specs, {

@@ -23,6 +23,7 @@ export interface LaunchSettings {
    */
   readonly console: () => ConsoleSettings | undefined;
   readonly clusterKey: string;
+  readonly isProduction?: boolean | undefined;
   readonly faults: boolean;
   /** The deliberate bug to enable in the services. */
   readonly broken: Breakage | undefined;
@@ -56,6 +57,7 @@ export function environmentOf(
     HOLDFAST_WEIGHT: spec.weight?.toString(),
     HOLDFAST_ZONE: spec.zone,
     HOLDFAST_REGISTRY: registries.length === 0 ? 'none' : registries.join(','),
+    ...(settings.isProduction && { HOLDFAST_PRODUCTION: 'true' }),
     HOLDFAST_FAULTS: settings.faults ? 'on' : 'off',
     HOLDFAST_BREAK: spec.role === 'service' ? settings.broken : undefined,
     // The console shows the variables that the topology sets for a service.

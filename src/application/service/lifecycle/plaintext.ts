@@ -29,7 +29,7 @@ export function plaintextWarning(
 export function endpointExposureWarnings(definition: ServiceDefinition, env: ServiceEnvironment): string[] {
   if (env.hasMadeUpKey) {
     return [
-      `CLUSTER_KEY is not set and other machines can reach ${env.host}, so the internal endpoints are closed.`,
+      `CLUSTER_KEY is not set and ${env.host} is not loopback, so the internal endpoints are closed.`,
     ];
   }
   if (env.clusterKey !== undefined) return [plaintextWarning(definition, env) ?? []].flat();

@@ -35,7 +35,7 @@ export interface ServiceEnvironment {
    * without either gets a random key.
    */
   readonly clusterKey: string | undefined;
-  /** @internal The service listens beyond loopback without a key, so `clusterKey` is one that nobody knows. */
+  /** @internal The service listens beyond loopback without a key, so nobody knows `clusterKey`. */
   readonly hasMadeUpKey?: boolean | undefined;
   /** `HOLDFAST_METRICS_TOKEN`: grants access to `/metrics` and to nothing else. */
   readonly metricsToken?: string | undefined;

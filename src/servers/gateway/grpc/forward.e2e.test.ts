@@ -182,7 +182,7 @@ describe('gRPC through the gateway', () => {
     await expect(call).rejects.toMatchObject({ code: 'unimplemented' });
   });
 
-  it('rejects a missing or invalid token, forwards a valid one, and ends its stream at a revocation', async () => {
+  it('forwards the identity of a valid token only, and ends its stream at a revocation', async () => {
     const keys = new KeySet([await createSigningKey()]);
     const authen = await startHttpUpstream((_, response) => response.end(JSON.stringify(keys.publicKeys)));
     let heard: GrpcCall['headers'] = {};

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import * as z from 'zod';
 import { defineApi, implement } from '../../../application/api/index.ts';
@@ -81,7 +81,7 @@ async function listen({ address }, path, token) {
 
 async function expectFlowing(stream) {
   const { reads } = stream;
-  await vi.waitUntil(() => stream.reads > reads + 2);
+  await expect.poll(() => stream.reads > reads + 2).toBe(true);
 }
 
 const places = {
@@ -105,7 +105,7 @@ describe.each(Object.entries(places))('revocations on %s', (_name, newPlace) => 
 
     expect([await statusOf(later, ada), await statusOf(later, bob)]).toEqual([401, 200]);
     expect(await statusOf(later, await signIn('ada'))).toBe(200);
-    await expect.poll(() => statusOf(peer, ada), { timeout: 5_000 }).toBe(401);
+    await expect.poll(() => statusOf(peer, ada)).toBe(401);
   });
 });
 
@@ -118,8 +118,8 @@ it('responds 503 only to requests with a token, until the revocations can be rea
   expect([await statusOf(gateway, ada), await statusOf(gateway)]).toEqual([503, 200]);
   expect((await revoke(gateway.address, 'bob')).ok).toBe(false);
   rmSync(file, { recursive: true });
-  await expect.poll(() => statusOf(gateway, ada), { timeout: 5_000 }).toBe(200);
-}, 20_000);
+  await expect.poll(() => statusOf(gateway, ada)).toBe(200);
+});
 
 it("ends a revoked user's streams and WebSockets, but not the request that signs out", async () => {
   const gateway = await startGateway();
@@ -134,7 +134,7 @@ it("ends a revoked user's streams and WebSockets, but not the request that signs
   expect(await (await fetch(signOut, { method: 'POST', ...ada })).text()).toBe('signed out 204');
 
   expect((await closed)[0]).toBe(1008);
-  await vi.waitUntil(() => streams.every(({ isOver }) => isOver));
+  await expect.poll(() => streams.every(({ isOver }) => isOver)).toBe(true);
   await expectFlowing(others);
 });
 
@@ -147,8 +147,8 @@ it('breaks off only a resumable stream when its token expires', async () => {
   ];
   await expectFlowing(resumable);
 
-  await vi.waitUntil(() => resumable.isOver, 10_000);
+  await expect.poll(() => resumable.isOver).toBe(true);
 
   await expect.poll(() => statusOf(gateway, ada)).toBe(401);
   await expectFlowing(reply);
-}, 20_000);
+});

@@ -15,7 +15,7 @@ export class ChannelBoundClient extends pg.Client {
 
     const refuse = (): void => {
       connection.stream.destroy();
-      const text = `DATABASE_URL has channel_binding=require, but the server does not use ${boundMechanism} over TLS.`;
+      const text = `channel_binding=require, but the server does not use ${boundMechanism} over TLS.`;
       connection.emit('error', new Error(text));
     };
 

@@ -138,7 +138,7 @@ export class ConnectionPool {
     }
   }
 
-  /** Where the URL leaves the choice, the pool keeps the way, with or without TLS, that the server accepts. */
+  /** Where the URL leaves the choice, the pool turns TLS on or off as the server demands. */
   #alternativeAfter(error: unknown): string | undefined {
     const { connectionString, plaintextString, isTlsOpen } = this.#url;
     if (plaintextString === undefined) return undefined;

@@ -93,7 +93,8 @@ function markedAsEngine(place: Opened[0]): Opened[0] {
   if (!('url' in place)) return place;
   const separator = place.url.includes('?') ? '&' : '?';
   // The simulated server asks for no password, so there is nothing to protect.
-  const parameters = `application_name=${enginePostgresApplicationName}&sslmode=disable&channel_binding=disable`;
+  const unprotected = 'sslmode=disable&channel_binding=disable';
+  const parameters = `application_name=${enginePostgresApplicationName}&${unprotected}`;
   return { ...place, url: place.url + separator + parameters };
 }
 
