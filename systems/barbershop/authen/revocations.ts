@@ -55,7 +55,7 @@ function followingOf(gateway: string, { changes, gateways, clock }: Parts): User
     after: 0,
     async next(after, signal) {
       life = await gateways.incarnationOf(gateway).catch(() => notifiedIncarnation);
-      // A gateway that has restarted has lost all revocations, so start from the beginning.
+      // A gateway that has restarted may not have stored its revocations, so start from the beginning.
       return changes.next(life === notifiedIncarnation ? after : 0, signal);
     },
     async take(changed) {
