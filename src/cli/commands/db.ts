@@ -1,19 +1,14 @@
-import { spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import type { DatabaseReport } from '../../application/service/index.ts';
-import { type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
+import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { claimData, dataDirOf } from '../../storage/data-folder/index.ts';
 import { saveTableTypes, tableTypesFileOf } from '../db-types.ts';
 import { type CliCommandHandler, type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
-import { limits } from '../limits.ts';
-import { type LoadedProject, requireProject } from '../project.ts';
+import { requireProject } from '../project.ts';
 import { processSpecsByService } from '../service-specs.ts';
 import { formatPlainTable } from '../terminal/table.ts';
-import { nodeArguments } from '../up/driver/launch.ts';
-import { loopback } from '../up/options.ts';
-import { databaseVariablesOf } from './db-settings.ts';
+import { collectDatabaseReports } from './db-reports.ts';
 import { checkServiceNames } from './services.ts';
 
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
@@ -56,7 +51,7 @@ export const runDbCommand: CliCommandHandler = async (invocation) => {
   }
 
   const variables = { ...environment, HOLDFAST_TYPES_POSTGRES: String(options.postgres ?? '') };
-  const query: Query = (spec) => runServiceDatabaseCommand(spec, command, project, variables);
+  const query: Query = (specs) => collectDatabaseReports(specs, command, project, variables);
   if (command === 'types') return writeTypes(chosen, query, dirname(project.configFile), invocation);
 
   const dataDir = dataDirOf(environment, dirname(project.configFile));
@@ -71,7 +66,7 @@ export const runDbCommand: CliCommandHandler = async (invocation) => {
 export const withPlaceholderPorts = (specs: readonly ProcessSpec[]): ProcessSpec[] =>
   specs.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));
 
-type Query = (spec: ProcessSpec) => Promise<DatabaseReport>;
+type Query = (specs: readonly ProcessSpec[]) => Promise<ReadonlyMap<ProcessSpec, DatabaseReport>>;
 
 async function writeTypes(
   specs: readonly ProcessSpec[],
@@ -80,10 +75,11 @@ async function writeTypes(
   invocation: CommandInvocation,
 ): Promise<number> {
   const { args, out, err } = invocation;
+  const reports = await query(specs.filter((spec) => tableTypesFileOf(spec, configFolder) !== undefined));
   const outcomes: boolean[] = [];
   for (const spec of specs) {
     const file = tableTypesFileOf(spec, configFolder);
-    const report = file === undefined ? undefined : await query(spec);
+    const report = reports.get(spec);
     if (file !== undefined && report?.kind === 'types') {
       err.lines(report.warnings.map((warning) => `${spec.service}: ${warning}`));
       outcomes.push(saveTableTypes(file, report.source, invocation));
@@ -106,9 +102,7 @@ async function showDatabases(
   const [command, ...names] = args;
   const found: Found[] = [];
   let hasFailed = false;
-  for (const spec of specs) {
-    const { service } = spec;
-    const report = await query(spec);
+  for (const [{ service }, report] of await query(specs)) {
     if (report.kind === 'found') found.push({ service, ...report });
     else if (report.kind === 'failed' || names.length > 0) {
       err.line(
@@ -123,60 +117,6 @@ async function showDatabases(
   else if (command === 'migrate') out.lines(found.map(migratedText));
   else if (found.length > 0) out.lines(statusLines(found, invocation));
   return hasFailed ? exitCodes.failed : exitCodes.fine;
-}
-
-/** Starts the service's program, in which `runService` carries out the command instead of serving. */
-export function runServiceDatabaseCommand(
-  spec: ProcessSpec,
-  command: string,
-  project: LoadedProject,
-  environment: NodeJS.ProcessEnv,
-): Promise<DatabaseReport> {
-  if (spec.program?.command !== undefined) return Promise.resolve({ kind: 'none' });
-  // A program that does not use `runService` would start serving, so it gets a scratch folder to keep it from
-  // disturbing a running instance.
-  const scratch = mkdtempSync(join(tmpdir(), 'holdfast-db-'));
-  const env = {
-    ...environment,
-    ...spec.env,
-    ...programVariables(spec),
-    ...{ PORT: '0', HOST: loopback, HOLDFAST_REGISTRY: 'none', HOLDFAST_DATA: scratch, DATA_DIR: scratch },
-    HOLDFAST_INSTANCE: spec.instance,
-    ...databaseVariablesOf(spec, project, environment),
-    HOLDFAST_DATABASE_COMMAND: command,
-  };
-  const child = spawn(process.execPath, nodeArguments(spec), {
-    cwd: dirname(project.configFile),
-    env,
-    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    windowsHide: true,
-  });
-  let report: DatabaseReport | undefined;
-  let stderr = '';
-  const timer = setTimeout(() => {
-    const seconds = limits.databaseStartMs / 1_000;
-    const error = `It did not call runService within ${seconds} s. Name the services that do.`;
-    report = { kind: 'failed', error };
-    child.kill('SIGKILL');
-  }, limits.databaseStartMs);
-  child.stderr?.on('data', (data: Buffer) => {
-    stderr = `${stderr}${data}`.slice(-limits.databaseErrorLengthMax);
-  });
-  child.on('message', (message: { readonly type?: unknown; readonly report: DatabaseReport } | null) => {
-    if (message?.type !== 'database') return;
-    clearTimeout(timer);
-    if (message.report.kind !== 'started') report = message.report;
-  });
-  child.on('error', (error) => {
-    stderr = error.message;
-  });
-  return new Promise((resolve) => {
-    child.on('close', (code, signal) => {
-      clearTimeout(timer);
-      rmSync(scratch, { recursive: true, force: true });
-      resolve(report ?? { kind: 'failed', error: stderr.trim() || `It exited with ${code ?? signal}.` });
-    });
-  });
 }
 
 function migratedText({ service, versionBefore, version }: Found): string {

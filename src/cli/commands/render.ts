@@ -22,7 +22,8 @@ import {
 } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { displayPath } from '../workspace.ts';
-import { runServiceDatabaseCommand, withPlaceholderPorts } from './db.ts';
+import { withPlaceholderPorts } from './db.ts';
+import { collectDatabaseReports } from './db-reports.ts';
 
 const label = '[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?';
 const dnsName = `${label}(\\.${label})*`;
@@ -155,13 +156,11 @@ async function onSqlite(
 ): Promise<string[]> {
   const { topology, dataFolder } = project;
   const doubtful = processesThatMayUseSqlite(topology).map(({ instance }) => instance);
+  const specs = fillPlaceholders(withPlaceholderPorts(topology.processes), { host: loopback, dataFolder });
+  const candidates = specs.filter(({ instance }) => doubtful.includes(instance));
+
   const services: string[] = [];
-  for (const spec of fillPlaceholders(withPlaceholderPorts(topology.processes), {
-    host: loopback,
-    dataFolder,
-  })) {
-    if (!doubtful.includes(spec.instance)) continue;
-    const report = await runServiceDatabaseCommand(spec, 'declared', project, environment);
+  for (const [spec, report] of await collectDatabaseReports(candidates, 'declared', project, environment)) {
     if (report.kind === 'declared') services.push(spec.service);
     if (report.kind === 'failed')
       err.line(`Cannot determine whether ${spec.service} uses SQLite, so check that: ${report.error}`);

@@ -20,6 +20,35 @@ function project() {
 
 const [first, second] = ['CREATE TABLE a (id {id})', 'CREATE TABLE b (id {id})'];
 
+it('gives each service its own variables, and goes on after one that exits', async () => {
+  const folder = new TestFolder(`export default { services: {
+    a: { module: './a.ts', env: { DATABASE_FILE: 'own.sqlite' } },
+    broken: { module: './broken.ts' },
+    b: { module: './b.ts' },
+    c: { module: './c.ts', env: { COUNT: '3' } },
+    d: { module: './d.ts' },
+  } };`);
+  onTestFinished(() => folder.close());
+  folder.write('broken.ts', "throw new Error('not today');");
+  folder.write('shared.ts', 'export const count = Number(process.env.COUNT ?? 1);');
+  for (const name of ['a', 'b', 'c', 'd']) {
+    const migrations = "Array.from({ length: count }, (_, at) => 'CREATE TABLE t' + at + ' (id {id})')";
+    const service = `export default { name: '${name}', database: { migrations: ${migrations} } };`;
+    folder.write(`${name}.ts`, `import { count } from './shared.ts'; ${service}`);
+  }
+
+  await folder.run('db', 'migrate');
+  const { code, out, err } = await folder.run('db', 'status', '--json');
+
+  expect([code, err]).toEqual([1, expect.stringMatching(/^broken: .*not today/s)]);
+  expect(JSON.parse(out).map(({ version, servers }) => `${servers[0].name} ${version}`)).toEqual([
+    'own.sqlite 1',
+    'b.sqlite 1',
+    'c.sqlite 3',
+    'd.sqlite 1',
+  ]);
+});
+
 it('status changes nothing, and migrate applies what is pending', async () => {
   const { folder, declare } = project();
   declare(first, second);

@@ -38,11 +38,21 @@ export async function runDatabaseCommand(
     });
   process.once('disconnect', () => process.exit(1));
   await send({ kind: 'started' });
-  const report = await reportOn(command, definition, host).catch(
-    (error: unknown): DatabaseReport => ({ kind: 'failed', error: describeError(error) }),
-  );
+  const report = await databaseReportOf(command, definition, host);
   await send(report);
   process.exit(report.kind === 'failed' ? 1 : 0);
+}
+
+/** @internal Carries out a command of `holdfast db` on the database that `process.env` selects. */
+export function databaseReportOf(
+  command: string,
+  definition: ServiceDefinition,
+  host: Host,
+): Promise<DatabaseReport> {
+  return reportOn(command, definition, host).catch((error: unknown) => ({
+    kind: 'failed',
+    error: describeError(error),
+  }));
 }
 
 async function reportOn(
@@ -79,9 +89,10 @@ async function reportOn(
   }
 
   const warnings: string[] = [];
-  process.on('warning', (warning) => {
-    if (warning.name === 'DatabaseWarning') warnings.push(warning.message);
-  });
+  const onWarning = ({ name, message }: Error): void => {
+    if (name === 'DatabaseWarning') warnings.push(message);
+  };
+  process.on('warning', onWarning);
   const serviceMigrations = command === 'migrate' ? declared.migrations : undefined;
   const database = await openDatabase(place, { host, service: name, serviceMigrations, refusalIfNew });
   try {
@@ -99,6 +110,7 @@ async function reportOn(
     await setImmediate();
     return { kind: 'found', versionBefore, version, latest: target, system, servers, warnings };
   } finally {
+    process.off('warning', onWarning);
     await database.destroy();
   }
 }
