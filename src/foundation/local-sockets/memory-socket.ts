@@ -13,6 +13,9 @@ export interface MemorySocketOptions {
 /** A writer waits once its peer has this much unread, as it would for the kernel's buffers. */
 const unreadBytesMax = 256 * 1024;
 
+/** A write of this size is not copied. It completes when the peer has read it, and the peer copies it then. */
+const lentBytesMin = 32 * 1024;
+
 const loopback = '127.0.0.1';
 
 /**
@@ -40,6 +43,8 @@ export class MemorySocket extends Duplex {
   #isScheduled = false;
   /** Completes the peer's write that waits for this end to read. */
   #unblockPeer: (() => void) | undefined;
+  /** Whether the unread bytes end with buffers of the peer's blocked write. */
+  #hasLentBytes = false;
   #idleTimer: NodeJS.Timeout | undefined;
 
   /** Returns the dialling end, which has the options, and the accepted end. */
@@ -112,11 +117,12 @@ export class MemorySocket extends Duplex {
   }
 
   override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
-    this.#send(Buffer.concat(chunks.map(({ chunk }) => chunk)), done);
+    const buffers = chunks.map(({ chunk }) => chunk);
+    this.#send(buffers, done);
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    this.#send(Buffer.from(chunk), done);
+    this.#send([chunk], done);
   }
 
   override _final(done: () => void): void {
@@ -139,23 +145,30 @@ export class MemorySocket extends Duplex {
     return must(this.#peer, 'the other end of a pair');
   }
 
-  #send(bytes: Buffer, done: () => void): void {
+  #send(buffers: readonly Buffer[], done: () => void): void {
     const peer = this.#other;
-    this.bytesWritten += bytes.length;
+    const length = buffers.reduce((sum, buffer) => sum + buffer.length, 0);
+    this.bytesWritten += length;
     this.#idleTimer?.refresh();
 
-    if (bytes.length === 0) {
+    if (length === 0) {
       done();
     } else if (peer.destroyed) {
       this.#endWith('reset');
       done();
     } else {
-      peer.#unread.push(bytes);
-      peer.#unreadBytes += bytes.length;
+      peer.#hasLentBytes = buffers.some((buffer) => buffer.length >= lentBytesMin);
+      const queued = peer.#hasLentBytes ? buffers : [Buffer.concat(buffers, length)];
+      for (const buffer of queued) if (buffer.length > 0) peer.#unread.push(buffer);
+      peer.#unreadBytes += length;
       peer.#schedule();
-      if (peer.#unreadBytes <= unreadBytesMax) done();
-      else peer.#unblockPeer = done;
+      if (peer.#isFull) peer.#unblockPeer = done;
+      else done();
     }
+  }
+
+  get #isFull(): boolean {
+    return this.#unreadBytes > (this.#hasLentBytes ? 0 : unreadBytesMax);
   }
 
   #endWith(ending: 'end' | 'reset'): void {
@@ -176,7 +189,7 @@ export class MemorySocket extends Duplex {
     if (this.destroyed) return;
 
     const unblockPeer = this.#unblockPeer;
-    if (unblockPeer !== undefined && this.#unreadBytes <= unreadBytesMax) {
+    if (unblockPeer !== undefined && !this.#isFull) {
       this.#unblockPeer = undefined;
       this.#other.#inContext(unblockPeer);
     }
@@ -208,7 +221,10 @@ export class MemorySocket extends Duplex {
     // The flag is cleared before the bytes are delivered, because the reader may ask for more bytes during
     // the delivery.
     this.#wantsBytes = false;
-    const wantsMore = onread && buffer ? onread.callback(length, buffer) : this.push(bytes);
+    const wantsMore =
+      onread && buffer
+        ? onread.callback(length, buffer)
+        : this.push(this.#hasLentBytes ? Buffer.from(bytes) : bytes);
     this.#wantsBytes ||= wantsMore !== false;
   }
 }
