@@ -96,3 +96,70 @@ it('every log line is in OpenSearch exactly once, after its outage and a kill of
   for (const id of ['errors', 'latency', 'transactions'])
     expect(found[`holdfast-${id}`], id).toBeGreaterThan(0);
 }, 900_000);
+
+it('keeps each line through the faults of a cluster, and passes a read-only index', async () => {
+  const opensearch = await OpenSearch.create();
+  onTestFinished(() => opensearch.remove(), 60_000);
+  await opensearch.start();
+  const shop = await BarbershopUnderTest.start({ ELASTICSEARCH_URL: opensearch.url });
+  onTestFinished(() => shop.stop(), 30_000);
+
+  const collector = `http://${shop.addressOf('collector')}`;
+  const headers = { 'content-type': 'application/json', 'x-holdfast-key': await shop.clusterKey() };
+  const send = async (method, url, body) => {
+    const response = await fetch(url, { method, headers, body: JSON.stringify(body) });
+    expect(response.status, await response.clone().text()).toBe(200);
+    return response.json();
+  };
+  const log = (message, timeMs = Date.now()) => {
+    const logRecords = [{ timeUnixNano: `${timeMs}000000`, body: { stringValue: message } }];
+    return send('POST', `${collector}/v1/logs`, { resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
+  };
+  const indexesOf = (message) =>
+    expect.poll(
+      async () => {
+        const { hits } = await send(
+          'GET',
+          `${opensearch.url}/holdfast-logs-*/_search?q=message:${message}`,
+        );
+        return hits.hits.map(({ _index }) => _index);
+      },
+      { timeout: 60_000 },
+    );
+  const shippingError = () =>
+    expect.poll(async () => (await send('GET', `${collector}/v1/status`)).shipping.elasticsearch.error, {
+      timeout: 60_000,
+    });
+  const indexAt = (timeMs) =>
+    `holdfast-logs-${new Date(timeMs).toISOString().slice(0, 10).replaceAll('-', '.')}`;
+  const today = indexAt(Date.now());
+  await log('first');
+  await indexesOf('first').toEqual([today]);
+
+  const setPipeline = (name) =>
+    send('PUT', `${opensearch.url}/${today}/_settings`, { default_pipeline: name });
+  await setPipeline('absent');
+  await log('unpiped');
+  await shippingError().toContain('pipeline');
+  await setPipeline(null);
+  await indexesOf('unpiped').toEqual([today]);
+
+  const limitShards = (max) =>
+    send('PUT', `${opensearch.url}/_cluster/settings`, {
+      persistent: { 'cluster.max_shards_per_node': max },
+    });
+  await send('PUT', `${opensearch.url}/other`);
+  await limitShards(1);
+  await send('DELETE', `${opensearch.url}/holdfast-logs-*`);
+  await log('unsharded');
+  await shippingError().toContain('shards');
+  await limitShards(null);
+  await indexesOf('unsharded').toEqual([today]);
+
+  const yesterdayMs = Date.parse(new Date().toISOString().slice(0, 10)) - 1;
+  await send('PUT', `${opensearch.url}/${indexAt(yesterdayMs)}`, { settings: { 'blocks.write': true } });
+  await log('late', yesterdayMs);
+  await log('later');
+  await indexesOf('late').toEqual([today]);
+  await indexesOf('later').toEqual([today]);
+}, 900_000);
