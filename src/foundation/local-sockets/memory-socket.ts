@@ -13,7 +13,7 @@ export interface MemorySocketOptions {
 /** A writer waits once its peer has this much unread, as it would for the kernel's buffers. */
 const unreadBytesMax = 256 * 1024;
 
-/** A write of this size is not copied. It completes when the peer has read it, and the peer copies it then. */
+/** A write of this size is not copied. It completes when the peer has read it, which copies it. */
 const lentBytesMin = 32 * 1024;
 
 const loopback = '127.0.0.1';
