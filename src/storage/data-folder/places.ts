@@ -65,10 +65,17 @@ export function readRecordedPlace(home: DataHome, service: string): RecordedPlac
 function readRecord(home: DataHome, service: string): RecordedPlace | undefined {
   try {
     const place = JSON.parse(readFileSync(join(folderOf(home), service), 'utf8')) as RecordedPlace;
-    return 'file' in place ? { ...place, file: resolve(rootOf(home), place.file) } : place;
+    if ('file' in place) return { ...place, file: resolve(rootOf(home), place.file) };
+    return isOfEngines(home, service, place) ? undefined : place;
   } catch {
     return undefined;
   }
+}
+
+/** The first format also recorded the databases of `--engines`, which are named after their services. */
+function isOfEngines(home: DataHome, service: string, { database, server }: RecordedDatabase): boolean {
+  const hasEngines = existsSync(join(home.dataFolder, 'engines', 'postgres-1'));
+  return hasEngines && server === undefined && database === service;
 }
 
 /** Returns the records as they are stored, by service. */
