@@ -96,7 +96,7 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
         if (path === 'PG_VERSION') postgresVersion = (await consumers.text(body)).trim();
         else if (path === identityFileName)
           identities.set(store, (await consumers.json(body)) as DataIdentity);
-        else if (path === 'global/pg_control')
+        else if (isPostgresControlFile(store, path))
           identities.set(store, postgresIdentityOf(await consumers.buffer(body)));
         else for await (const _ of body);
       }
@@ -109,6 +109,10 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
     throw new HoldfastError('invalid_argument', `${name} ${problem}.`);
   }
 }
+
+/** The store `engines` has a folder for each server of one cluster. */
+const isPostgresControlFile = (store: string, path: string): boolean =>
+  store === 'engines' ? path.endsWith('/global/pg_control') : path === 'global/pg_control';
 
 /** The control file begins with the identifier that `initdb` gave the cluster. */
 const postgresIdentityOf = (control: Buffer): DataIdentity => ({

@@ -109,15 +109,12 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
       const isGone = 'file' in place && !place.isAccepted && isSqliteFileGone(place.file);
       if (isGone) throw goneFileError(service, place.file);
     }
-    if (!this.#stores.some(hasData))
+    const stores = this.#stores.filter(hasData);
+    if (stores.length === 0)
       throw commandError(`There is no data in ${this.name} to back up.${leftOutText(this.elsewhere)}`);
 
-    // The identity in `data` is also that of the engines.
-    const filled = this.#stores.filter(hasData).map(({ name }) => name);
-    const stores = this.#stores.filter(
-      ({ name }) => filled.includes(name) || (name === 'data' && filled.includes('engines')),
-    );
-    for (const { name, folder } of stores)
+    // PostgreSQL gives the engines' data an identity.
+    for (const { name, folder } of stores.filter(({ name }) => name !== 'engines'))
       ensureDataIdentity({ dataFolder: this.#folder, dataDir: name === dataDirStore ? folder : undefined });
 
     return {

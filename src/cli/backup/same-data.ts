@@ -34,9 +34,8 @@ export function checkSameData(
   const isSame = (store: string): boolean => {
     if (!next.filledStores.has(store)) return false;
 
-    const holder = store === 'engines' ? 'data' : store;
-    const before = replaced.identities.get(holder);
-    const now = next.identities.get(holder);
+    const before = replaced.identities.get(store);
+    const now = next.identities.get(store);
     if (before !== undefined) return before.id === now?.id;
     return replaced.project === next.project && now?.isInherited !== false;
   };

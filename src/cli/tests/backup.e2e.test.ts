@@ -125,6 +125,20 @@ it('names the services whose DATABASE_FILE in .env is outside the backup', async
   expect((await folder.run('backup', 'b.tgz')).out).toMatch(/a backup of \S+\n$/);
 });
 
+it('replaces no backup of the engines once they have begun empty beside other data', async () => {
+  const folder = project();
+  const control = 'engines/postgres-1/data/global/pg_control';
+  store(folder, 'data/source/note', 'kept');
+  store(folder, control, 'cluster1 at first');
+  await folder.run('backup', 'a.tgz');
+
+  store(folder, control, 'cluster1 later');
+  expect((await folder.run('backup', 'a.tgz', '--yes')).code).toBe(0);
+
+  store(folder, control, 'cluster2 at first');
+  expect((await folder.run('backup', 'a.tgz', '--yes')).err).toContain('is a backup of other data');
+});
+
 it('changes nothing unless the archive is intact, fits the project and is confirmed', async () => {
   const folder = project();
   const note = store(folder, 'data/source/note', 'old');

@@ -44,8 +44,6 @@ function writeIdentity(home: DataHome, isInherited: boolean, flag: 'w' | 'wx'): 
 }
 
 function holdsData(home: DataHome): boolean {
-  if (home.dataDir === undefined && existsSync(join(home.dataFolder, 'engines'))) return true;
-
   const folder = folderOf(home);
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isShared = home.dataDir !== undefined && isInDataFolder(home);
