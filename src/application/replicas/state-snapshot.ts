@@ -1,7 +1,7 @@
-import { deserialize, serialize } from 'node:v8';
 import { limits } from './limits.ts';
 import { decodeJsonState } from './state-json.ts';
 import { assembleState, StateDisassembly, type StateInParts } from './state-parts.ts';
+import { deserializeState, serializeState } from './state-serializer.ts';
 import { kindOf } from './state-values.ts';
 
 /** The first byte that `v8.serialize` writes. It never occurs in JSON. */
@@ -16,15 +16,15 @@ export interface EncodedState {
 /** Writes the snapshot format of replicated state: a `StateInParts`, serialized by V8. */
 export function encodeState(state: unknown): EncodedState {
   if (isSerializable(state, new Set(), 0))
-    return { bytes: serialize({ root: state, parts: [] }), changed: undefined };
+    return { bytes: serializeState({ root: state, parts: [] }), changed: undefined };
 
   const { root, parts, changed } = new StateDisassembly(state);
-  return { bytes: serialize({ root, parts }), changed };
+  return { bytes: serializeState({ root, parts }), changed };
 }
 
 export function decodeState(bytes: Buffer): unknown {
   if (bytes[0] !== v8VersionTag) return decodeJsonState(bytes);
-  return assembleState(deserialize(bytes) as StateInParts);
+  return assembleState(deserializeState(bytes) as StateInParts);
 }
 
 /** Whether V8 brings a value back as it is. It visits the objects in the same order, and recursively too. */
