@@ -59,7 +59,7 @@ export async function startGatewayForUpstreamPort(
     { prefix: '/up', service: 'up' },
     { prefix: '/down', service: 'down' },
   ];
-  const { defaults, services, checkEveryMs } = options;
+  const { defaults, services, checkEveryMs, ...startOptions } = options;
   const definition = {
     ...gatewayService(fixedConfigSource({ routes, defaults, services }), { checkEveryMs }),
     addresses: () => ({ up: `http://127.0.0.1:${port}`, down: 'http://127.0.0.1:1' }),
@@ -67,7 +67,7 @@ export async function startGatewayForUpstreamPort(
   const service = await startService(definition, {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },
-    ...options,
+    ...startOptions,
   });
   addCleanup(() => service.drain(100));
   return service;
