@@ -12,8 +12,8 @@ it('signs up, books, chats and deletes accounts under simulated faults', async (
   expect(outcomes['DELETE /accounts/*'].ok).toBeGreaterThan(0);
 
   const { status: _, ...operations } = BookingApi.operations;
-  const routes = Object.values(operations).map(({ http }) =>
-    http.replace(' ', ' /booking').replace(':id', '*'),
+  const routes = Object.values(operations).flatMap(
+    ({ http }) => http?.replace(' ', ' /booking').replace(':id', '*') ?? [],
   );
   expect(routes.filter((route) => !outcomes[route]?.ok)).toEqual([]);
 }, 600_000);
