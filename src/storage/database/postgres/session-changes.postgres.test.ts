@@ -19,6 +19,8 @@ const changes = [
   [sql`SELECT set_config('app.tenant', ${'acme'}, false)`, 'app.tenant', 'acme'],
   [sql`SELECT pg_catalog.set_config('app.tenant', lower('ACME)'), ${false})`, 'app.tenant', 'acme)'],
   [sql`SELECT set_config('a.b', set_config('app.tenant', 'acme', 'f'), 1 = 2)`, 'app.tenant', 'acme'],
+  [sql`DO $$BEGIN SET a.b = 1; IF true THEN SET app.tenant = 'acme'; END IF; END$$`, 'app.tenant', 'acme'],
+  [sql`DO $x$ BEGIN PERFORM set_config('app.tenant', $$acme$$, false); END $x$`, 'app.tenant', 'acme'],
 ];
 
 it('ends a setting of the session with its transaction, and refuses one outside', async () => {
@@ -50,4 +52,16 @@ it('runs a statement that sets nothing beyond itself', async () => {
   const select = sql`SELECT set_config('a.b', 'c', ${true}) AS local, 'set_config(a, b, false)' AS text`;
 
   expect((await select.execute(db)).rows).toEqual([{ local: 'c', text: 'set_config(a, b, false)' }]);
+});
+
+it('runs a DO block whose SET belongs to another statement, or is local', async () => {
+  const db = await open(['CREATE TABLE t (note TEXT)', "INSERT INTO t VALUES ('')"]);
+
+  await sql`DO $$ BEGIN
+    SET LOCAL a.b = 1;
+    ALTER TABLE "t" ALTER note SET NOT NULL;
+    IF true THEN UPDATE "t" SET note = '; SET a.b = 1'; END IF;
+  END $$`.execute(db);
+
+  expect(await selectRows(db, 'SELECT * FROM t')).toEqual([{ note: '; SET a.b = 1' }]);
 });

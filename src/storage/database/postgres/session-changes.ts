@@ -4,10 +4,18 @@ import type { SqlStatement } from '../engine.ts';
 import { changesSchema, type StatementClassification } from '../operation.ts';
 import { mapSqlSegments } from '../sql-text.ts';
 
-const localSet = /^\s*set\s+(local|transaction|constraints)\s/i;
+const statementStart = String.raw`(?:^|;|\b(?:begin|then|else|loop))\s*`;
+const localKinds = String.raw`\s+(?:local|transaction|constraints)\s`;
+const sessionWord = String.raw`\s+session(?=\s)(?!\s+(?:authorization|characteristics)\s)`;
 
-/** Matches the words that SET LOCAL takes the place of. */
-const setCommand = /^\s*set\b(\s+session(?=\s)(?!\s+(authorization|characteristics)\s))?/i;
+/** Matches the words that SET LOCAL takes the place of, also in a DO block. */
+const sessionSet = new RegExp(
+  `\\bset\\b(?<=${statementStart}set)(?!${localKinds})(?:${sessionWord})?`,
+  'gi',
+);
+
+const doBlock = /^\s*do\b/i;
+const dollarQuoted = /^(\$\w*\$)(.*)\1$/s;
 
 const setConfigCall = /(?<![\w.])(pg_catalog\.)?set_config\s*\(/gi;
 
@@ -23,8 +31,8 @@ export function withoutSessionChanges(
   const mayChangeSession = name === 'OTHER' || (!changesSchema(name) && /set_config/i.test(statement.sql));
   if (!mayChangeSession) return statement;
 
-  const code = mapSqlSegments(statement.sql, String, (text) => ' '.repeat(text.length));
-  const sql = withLocalSet(statement.sql, code) ?? withLocalSetConfig(statement, code);
+  const withLocalCalls = withLocalSetConfig(statement, executedCodeOf(statement.sql));
+  const sql = name === 'OTHER' ? withLocalSets(withLocalCalls) : withLocalCalls;
   if (sql === statement.sql) return statement;
   if (isInTransaction) return { ...statement, sql };
 
@@ -35,11 +43,25 @@ export function withoutSessionChanges(
   );
 }
 
-function withLocalSet(sql: string, code: string): string | undefined {
-  if (localSet.test(code)) return sql;
+const blankOf = (text: string): string => ' '.repeat(text.length);
 
-  const [words] = setCommand.exec(code) ?? [];
-  return words && `SET LOCAL${sql.slice(words.length)}`;
+/** Blanks out comments and quoted parts, at the same length. The body of a DO block counts as code. */
+function executedCodeOf(sql: string): string {
+  const code = mapSqlSegments(sql, String, blankOf);
+  if (!doBlock.test(code)) return code;
+
+  return mapSqlSegments(sql, String, (text) => {
+    const [, quote, body = ''] = dollarQuoted.exec(text) ?? [];
+    if (quote === undefined) return blankOf(text);
+    return blankOf(quote) + mapSqlSegments(body, String, blankOf) + blankOf(quote);
+  });
+}
+
+function withLocalSets(sql: string): string {
+  return [...executedCodeOf(sql).matchAll(sessionSet)].reduceRight(
+    (text, { 0: words, index }) => `${text.slice(0, index)}SET LOCAL${text.slice(index + words.length)}`,
+    sql,
+  );
 }
 
 /** The last argument of `set_config` makes it local. That may be any expression, so it is extended. */
