@@ -22,6 +22,11 @@ it.each([
   "UPDATE links SET token = '' WHERE ends < CURRENT_TIMESTAMP",
   'SELECT token FROM links WHERE (ends) > CURRENT_TIMESTAMP',
   'SELECT token, ends = CURRENT_TIMESTAMP FROM links',
+  'SELECT * FROM links WHERE ends > coalesce(token, CURRENT_TIMESTAMP)',
+  "SELECT * FROM links WHERE ends > ifnull(nullif(token, ''), datetime('now'))",
+  "SELECT * FROM links WHERE coalesce(ends, '9999') > CURRENT_TIMESTAMP",
+  'SELECT * FROM links WHERE coalesce(ends, CURRENT_TIMESTAMP) >= CURRENT_TIMESTAMP',
+  "SELECT token FROM links GROUP BY token HAVING max(ends) > datetime('now')",
 ])('refuses %s', async (text) => {
   const db = await open();
 
@@ -32,7 +37,10 @@ it.each([
 it.each([
   "SELECT token FROM links WHERE datetime(ends) > datetime('now')",
   "SELECT token FROM links WHERE CURRENT_TIMESTAMP < datetime(links.ends) AND token <> 'ends > datetime()'",
+  "SELECT token FROM links WHERE coalesce(datetime(ends), '9999') > CURRENT_TIMESTAMP",
+  'SELECT token FROM links GROUP BY token HAVING datetime(max(ends)) > CURRENT_TIMESTAMP',
   'SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP',
+  "UPDATE links SET ends = coalesce(ends, CURRENT_TIMESTAMP) WHERE token = 'new' RETURNING token",
   'SELECT token FROM native n JOIN links USING (token) WHERE n.ends > CURRENT_TIMESTAMP',
   "UPDATE native SET ends = CURRENT_TIMESTAMP WHERE token IN (SELECT token FROM links) AND token = 'new' " +
     'RETURNING token',

@@ -72,18 +72,44 @@ const comparisons = [
   `§${firstBound}${column}`,
 ].map((source) => new RegExp(source, 'g'));
 
+/** Matches a call of a function that returns one of its arguments as it is. */
+const choosingCall = /\b(?:coalesce|ifnull|nullif|min|max) ?\(((?:[^()]|\([^()]*\))*)\)/g;
+
+const isSqliteTime = (argument: string): boolean => argument === '§';
+const isColumn = (argument: string): boolean => /^[a-z_][\w.]*$/.test(argument);
+
 /** Returns the bare columns, with their qualifiers, that a statement compares with SQLite's times. */
 function comparedColumnsOf(outline: string): Set<string> {
-  const marked = outline
-    .replaceAll(sqliteTime, '§')
-    .replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§')
-    .replaceAll(columnInParentheses, ' $1 ')
-    .replaceAll(/ {2,}/g, ' ')
-    // An assignment is no comparison.
-    .replaceAll(/(\bset|(?<=\bset\b.*),) ?\w+ ?= ?§/g, '$1');
+  const marked = outline.replaceAll(sqliteTime, '§').replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§');
 
-  const matches = comparisons.flatMap((pattern) => [...marked.matchAll(pattern)]);
+  // A call such as coalesce(ends, §) may return either, so both readings are checked.
+  const readings = [
+    withChosenArguments(marked, isSqliteTime, isColumn),
+    withChosenArguments(marked, isColumn, isSqliteTime),
+  ].map((reading) =>
+    reading
+      .replaceAll(columnInParentheses, ' $1 ')
+      .replaceAll(/ {2,}/g, ' ')
+      // An assignment is no comparison.
+      .replaceAll(/(\bset|(?<=\bset\b.*),) ?\w+ ?= ?§/g, '$1'),
+  );
+
+  const matches = readings.flatMap((reading) => comparisons.flatMap((each) => [...reading.matchAll(each)]));
   return new Set(matches.flatMap(([, reference]) => reference ?? []));
+}
+
+type IsWanted = (argument: string) => boolean;
+
+/** Replaces each choosing call with one of its arguments: a preferred one, or else an accepted one. */
+function withChosenArguments(outline: string, isPreferred: IsWanted, isAccepted: IsWanted): string {
+  return outline.replaceAll(choosingCall, (call, list: string) => {
+    const given = withChosenArguments(list, isPreferred, isAccepted)
+      .replaceAll(/\([^()]*\)/g, '()')
+      .split(',')
+      .map((argument) => argument.trim());
+    const chosen = given.find(isPreferred) ?? given.find(isAccepted);
+    return chosen === undefined ? call : ` ${chosen} `;
+  });
 }
 
 /** Finds the columns that a reference may mean, among the tables and views that the statement names. */
