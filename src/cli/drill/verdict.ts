@@ -37,14 +37,14 @@ export function truncateDrillCheck(check: Check): Check {
  * its counterexample.
  */
 export function formatDrillVerdict(out: TerminalOutput, report: DrillReport): string[] {
-  const word = report.ok ? out.paint('32', 'passed') : out.paint('31', 'FAILED');
+  const word = report.ok ? out.paint('green', 'passed') : out.paint('red', 'FAILED');
   const width = Math.max(...report.checks.map(({ name }) => name.length));
   return [
     `  ${word}  ${drillStatsText(report)}`,
     ...report.steps.flatMap(({ type, text }) => (type === 'by-hand' ? `    ${text}` : [])),
     ...report.checks.flatMap((check) => {
       const { outcome, why } = drillCheckOutcomeOf(check);
-      const colour = outcome === 'broken' ? '31' : '33';
+      const colour = outcome === 'broken' ? 'red' : 'yellow';
       const word = outcome === 'kept' ? outcome : out.paint(colour, outcome.toUpperCase());
       return [`    ${check.name.padEnd(width)}  ${word}`, ...why.map((line) => `      ${line}`)];
     }),

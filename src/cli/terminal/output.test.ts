@@ -22,7 +22,7 @@ class Reader extends Writable {
 
 describe('TerminalOutput', () => {
   it('emits colour codes only when colour is enabled', () => {
-    expect(new TerminalOutput(new Reader(), { colour: true }).paint('31', 'a')).toBe('\x1b[31ma\x1b[0m');
+    expect(new TerminalOutput(new Reader(), { colour: true }).paint('red', 'a')).toBe('\x1b[31ma\x1b[39m');
     expect(new TerminalOutput(new Reader(), { colour: false }).bold('a')).toBe('a');
   });
 

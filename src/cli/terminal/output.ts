@@ -1,8 +1,11 @@
 import type { Writable } from 'node:stream';
+import { styleText } from 'node:util';
 import { limits } from '../limits.ts';
 import { installedCommand, ownCommand } from '../own-command.ts';
 import { visibleWidthOf, wrapLine } from './fold.ts';
-import { ansiEscapeCharacter, sanitizeLine } from './safe-line.ts';
+import { sanitizeLine } from './safe-line.ts';
+
+export type TextStyle = Parameters<typeof styleText>[0];
 
 type Terminal = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
@@ -126,16 +129,16 @@ export class TerminalOutput {
   }
 
   dim(text: string): string {
-    return this.paint('2', text);
+    return this.paint('dim', text);
   }
 
   bold(text: string): string {
-    return this.paint('1', text);
+    return this.paint('bold', text);
   }
 
-  /** Colours the text, if colours are enabled. `code` is an SGR code: 31 is red. */
-  paint(code: string, text: string): string {
-    return this.colour ? `${ansiEscapeCharacter}[${code}m${text}${ansiEscapeCharacter}[0m` : text;
+  /** Styles the text, if colours are enabled. */
+  paint(style: TextStyle, text: string): string {
+    return this.colour ? styleText(style, text, { validateStream: false }) : text;
   }
 }
 

@@ -1,15 +1,15 @@
 import type { ProcessState, ProcessStatusRow } from '../../operations/control/index.ts';
-import type { TerminalOutput } from './output.ts';
+import type { TerminalOutput, TextStyle } from './output.ts';
 import { formatTableLines, type TableColumn } from './table.ts';
 
-const paints: Readonly<Record<ProcessState, string>> = {
-  starting: '33',
-  ready: '32',
-  ejected: '35',
-  draining: '33',
-  stopped: '2',
-  paused: '35',
-  'backing-off': '31',
+const paints: Readonly<Record<ProcessState, TextStyle>> = {
+  starting: 'yellow',
+  ready: 'green',
+  ejected: 'magenta',
+  draining: 'yellow',
+  stopped: 'dim',
+  paused: 'magenta',
+  'backing-off': 'red',
 };
 
 /**
@@ -45,13 +45,13 @@ export function formatProcessTable(
     {
       title: 'restarts',
       value: (row) => row.restarts,
-      paint: (row) => (row.restarts > 0 ? '33' : undefined),
+      paint: (row) => (row.restarts > 0 ? 'yellow' : undefined),
       right: true,
       spare: true,
       hidden: !detailed || isRegistered,
     },
     { title: 'since', value: uptime, right: true, hidden: !detailed },
-    { title: 'problem', value: (row) => row.problem ?? '', paint: () => '31', hidden: lacks('problem') },
+    { title: 'problem', value: (row) => row.problem ?? '', paint: () => 'red', hidden: lacks('problem') },
   ];
   return formatTableLines(output, columns, rows, indent);
 }

@@ -10,7 +10,7 @@ const rows = [
 const columns: TableColumn<(typeof rows)[number]>[] = [
   { title: 'service', value: (row) => row.service },
   { title: 'pid', value: (row) => row.pid, right: true },
-  { title: 'note', value: (row) => row.note, paint: () => '31' },
+  { title: 'note', value: (row) => row.note, paint: () => 'red' },
 ];
 
 it('aligns columns without trailing whitespace', () => {
@@ -24,5 +24,5 @@ it('aligns columns without trailing whitespace', () => {
 
 it('colours the text of a cell, but not its padding', () => {
   const output = new TerminalOutput(new PassThrough(), { colour: true });
-  expect(formatTableLines(output, columns, rows)[2]).toBe('b        12345  \x1b[31ma long note\x1b[0m');
+  expect(formatTableLines(output, columns, rows)[2]).toBe('b        12345  \x1b[31ma long note\x1b[39m');
 });

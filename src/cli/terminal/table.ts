@@ -1,11 +1,11 @@
 import { limits } from '../limits.ts';
-import type { TerminalOutput } from './output.ts';
+import type { TerminalOutput, TextStyle } from './output.ts';
 
 export interface TableColumn<Row> {
   readonly title: string;
   readonly value: (row: Row) => string | number;
-  /** Returns the SGR code of a cell: 31 is red. */
-  readonly paint?: (row: Row) => string | undefined;
+  /** Returns the style of a cell. */
+  readonly paint?: (row: Row) => TextStyle | undefined;
   readonly right?: boolean;
   readonly hidden?: boolean;
   /** The column is dropped if the terminal is too narrow, leftmost first. */
@@ -29,14 +29,14 @@ export function formatTableLines<Row>(
   const width = needed.reduce((sum, each) => sum + each + 2, indent.length - 2);
   if (output.terminal && spare >= 0 && width > output.columns)
     return formatTableLines(output, columns.toSpliced(spare, 1), rows, indent);
-  const cell = (index: number, text: string, paint: string | undefined): string => {
+  const cell = (index: number, text: string, paint: TextStyle | undefined): string => {
     const width = widths[index] ?? 0;
     const padded = columns[index]?.right ? text.padStart(width) : text.padEnd(width);
     // The padding is not coloured, because an underline or a background would show it.
     return paint === undefined ? padded : padded.replace(text, () => output.paint(paint, text));
   };
   return [
-    columns.map(({ title }, index) => cell(index, title, '2')),
+    columns.map(({ title }, index) => cell(index, title, 'dim')),
     ...rows.map((row) =>
       columns.map(({ value, paint }, index) => cell(index, `${value(row)}`, paint?.(row))),
     ),

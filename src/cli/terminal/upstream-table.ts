@@ -1,14 +1,14 @@
 import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
-import type { TerminalOutput } from './output.ts';
+import type { TerminalOutput, TextStyle } from './output.ts';
 import { formatTableLines, type TableColumn } from './table.ts';
 
-const paints: Readonly<Record<EndpointState['use'], string>> = {
-  preferred: '32',
-  reserve: '2',
-  ejected: '31',
-  avoided: '33',
-  full: '33',
-  'not-ready': '2',
+const paints: Readonly<Record<EndpointState['use'], TextStyle>> = {
+  preferred: 'green',
+  reserve: 'dim',
+  ejected: 'red',
+  avoided: 'yellow',
+  full: 'yellow',
+  'not-ready': 'dim',
 };
 
 /** Formats one caller's view of one service: a summary line, then a row per instance. */
@@ -36,7 +36,7 @@ export function formatUpstreamTable(
       title: 'bad',
       value: (row) => row.bad,
       right: true,
-      paint: (row) => (row.bad > 0 ? '31' : undefined),
+      paint: (row) => (row.bad > 0 ? 'red' : undefined),
     },
     { title: 'chosen', value: (row) => row.picks, right: true },
     { title: 'use', value: (row) => row.use, paint: (row) => paints[row.use] },

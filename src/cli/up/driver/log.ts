@@ -1,11 +1,22 @@
 import { join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
-import type { TerminalOutput } from '../../terminal/output.ts';
+import type { TerminalOutput, TextStyle } from '../../terminal/output.ts';
 import { LogFile } from './log-file.ts';
 import { type LoggedServiceInstance, SupervisorLogExporter, supervisorLogName } from './own-logs.ts';
 
 /** Colours of the instances' names, in the order they are given out. Red is left to errors. */
-const paints = ['36', '33', '35', '32', '34', '96', '93', '95', '92', '94'];
+const paints: readonly TextStyle[] = [
+  'cyan',
+  'yellow',
+  'magenta',
+  'green',
+  'blue',
+  'cyanBright',
+  'yellowBright',
+  'magentaBright',
+  'greenBright',
+  'blueBright',
+];
 
 /** Writes the output of all processes to the terminal, prefixed by name, and to one file per process. */
 export class CombinedProcessLog {
@@ -63,8 +74,8 @@ export function logPrefixesOf(output: TerminalOutput, names: readonly string[]):
   let next = 0;
   return new Map(
     names.map((name) => {
-      const paint = name === supervisorLogName ? '1' : paints[next++ % paints.length];
-      return [name, `${output.paint(paint ?? '0', name.padEnd(width))} ${output.dim('|')} `];
+      const paint = name === supervisorLogName ? 'bold' : paints[next++ % paints.length];
+      return [name, `${output.paint(paint ?? 'reset', name.padEnd(width))} ${output.dim('|')} `];
     }),
   );
 }
