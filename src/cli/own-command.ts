@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { shellQuote } from '../foundation/std/index.ts';
 
 /** Messages name commands like this. Where Holdfast is not installed, it would fetch an unrelated package. */
 export const installedCommand = 'npx holdfast';
@@ -15,7 +16,7 @@ export function ownCommand(environment: NodeJS.ProcessEnv = process.env, folder 
   if (given) return given;
 
   // npm separates the values of a repeated option with an empty line.
-  const options = packages?.split('\n\n').map((source) => `--package ${quoted(source)}`);
+  const options = packages?.split('\n\n').map((source) => `--package ${shellQuote(source)}`);
   if (packages) return `npx ${options?.join(' ')} holdfast`;
   if (isInstalledFor(folder)) return installedCommand;
 
@@ -24,7 +25,7 @@ export function ownCommand(environment: NodeJS.ProcessEnv = process.env, folder 
   const onPath = folders.map((each) => join(each, 'holdfast')).find((file) => existsSync(file));
   return onPath !== undefined && realpathSync(onPath) === ownBinFile
     ? 'holdfast'
-    : `node ${quoted(ownBinFile)}`;
+    : `node ${shellQuote(ownBinFile)}`;
 }
 
 /** npx finds an installation in any folder above, but a package's own command only in the nearest package. */
@@ -35,6 +36,3 @@ function isInstalledFor(folder: string, isBelowPackage = false): boolean {
   const isPackage = ['package.json', 'node_modules'].some((name) => existsSync(join(folder, name)));
   return dirname(folder) !== folder && isInstalledFor(dirname(folder), isBelowPackage || isPackage);
 }
-
-const quoted = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -1,5 +1,10 @@
 import { decodeOutput, type FieldProblem, receivedErrorSchemas } from '../../foundation/schema/index.ts';
-import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
+import {
+  type ErrorCode,
+  errorCodes,
+  HoldfastError,
+  parseRetryAfterMs,
+} from '../../foundation/std/index.ts';
 import type { ApiClientResponse } from './client/call.ts';
 import { type Api, type Binding, failureDataSchemaOf, type Operation } from './contract.ts';
 import type { ErrorEnvelope } from './wire.ts';
@@ -101,12 +106,11 @@ export async function errorFromResponse(
   } else if (fields !== undefined) {
     error = new InvalidInput(text, fields);
   } else {
-    const retryAfterMs = Number(headers?.['retry-after']) * 1_000;
     const errorCode = known ?? (status === 502 ? 'unavailable' : 'unknown');
     error = new HoldfastError(errorCode, text, {
       answered: true,
       publicDetails: details,
-      retryAfterMs: retryAfterMs >= 0 ? retryAfterMs : undefined,
+      retryAfterMs: parseRetryAfterMs(headers?.['retry-after']),
     });
   }
 

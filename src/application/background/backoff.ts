@@ -1,4 +1,5 @@
 import type { Host } from '../../foundation/host/index.ts';
+import { doublingMs, parseRetryAfterMs } from '../../foundation/std/index.ts';
 
 const causesMax = 8;
 const retryAfterMsMax = 7 * 24 * 3_600_000;
@@ -21,7 +22,7 @@ export function retryDelayMs(
   const { min, max } = policy.jitter ?? { min: 1, max: 1.1 };
 
   const factor = min + random.fraction() * (max - min);
-  const pauseMs = Math.min(backoffMs * 2 ** earlierCount, backoffMsMax) * factor;
+  const pauseMs = doublingMs(backoffMs, earlierCount, backoffMsMax) * factor;
   return Math.ceil(Math.max(pauseMs, retryAfterMsOf(error, clock.wallMs())));
 }
 
@@ -33,11 +34,9 @@ export function retryAfterMsOf(error: unknown, wallMs: number): number {
   let each = error;
   for (let depth = 0; depth < causesMax && typeof each === 'object' && each !== null; depth++) {
     const { retryAfterMs, headers, response, cause } = each as Record<string, unknown>;
-    const header = headerIn(headers) ?? headerIn(Object(response).headers) ?? '';
-    const isInSeconds = /^\s*\d+(\.\d+)?\s*$/.test(header);
-    const fromHeader = isInSeconds ? Number(header) * 1_000 : Date.parse(header) - wallMs;
-
-    const delayMs = typeof retryAfterMs === 'number' ? retryAfterMs : fromHeader;
+    const header = headerIn(headers) ?? headerIn(Object(response).headers);
+    const delayMs =
+      typeof retryAfterMs === 'number' ? retryAfterMs : (parseRetryAfterMs(header, wallMs) ?? 0);
     if (delayMs > 0) return Math.min(delayMs, retryAfterMsMax);
 
     each = cause;

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { describeError, didYouMean } from '../../foundation/std/index.ts';
+import { describeError, didYouMean, shellQuote } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
 import { formatJunitXml, SeedResultTally, type SuiteResult } from '../../verification/simulate/index.ts';
 import {
@@ -15,7 +15,7 @@ import { ownCommand } from '../own-command.ts';
 import { type LoadedProject, requireProject } from '../project.ts';
 import { readAcceptList, unreviewedReason, updateAcceptList } from '../simulate/accept-list.ts';
 import { hasSuiteFailed, printSimulationSuiteResult } from '../simulate/output.ts';
-import { programSimulationTaskOf, shellQuote } from '../simulate/program.ts';
+import { programSimulationTaskOf } from '../simulate/program.ts';
 import { toRolloutSimulationTasks } from '../simulate/rollout.ts';
 import type { SimulationWorkerTask } from '../simulate/wire.ts';
 import { type SimulationSeedPlan, SimulationWorkerPool } from '../simulate/workers.ts';

@@ -1,5 +1,6 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { escapeMarkup } from '../../foundation/std/index.ts';
 import { loadCharts } from '../../foundation/telemetry/index.ts';
 import type { DrillReport } from '../../operations/control/index.ts';
 import { drillPlotsOf } from './plots.ts';
@@ -17,7 +18,7 @@ export async function writeDrillReport(dataFolder: string, report: DrillReport):
   const pictures = drillPlotsOf(report).map((plot) => {
     // Each chart is a separate document, because two inline SVGs would share their ids.
     const source = Buffer.from(drawTimeline(plot)).toString('base64');
-    return `<img alt="${escaped(plot.description)}" src="data:image/svg+xml;base64,${source}">`;
+    return `<img alt="${escapeMarkup(plot.description)}" src="data:image/svg+xml;base64,${source}">`;
   });
   const page = join(folder, `${name}.html`);
   replaceAll({
@@ -63,24 +64,24 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
   const checkRows = checks.map((check) => {
     const { outcome, why } = drillCheckOutcomeOf(check);
     const word = mark(outcome, outcome);
-    const lines = why.length === 0 ? '' : `<pre>${escaped(why.join('\n'))}</pre>`;
-    return `<tr><th scope="row">${escaped(check.name)}</th><td>${word}${lines}</td></tr>`;
+    const lines = why.length === 0 ? '' : `<pre>${escapeMarkup(why.join('\n'))}</pre>`;
+    return `<tr><th scope="row">${escapeMarkup(check.name)}</th><td>${word}${lines}</td></tr>`;
   });
   const stepRows = steps.map(
-    ({ atS, text }) => `<tr><td>${atS.toFixed(1)} s</td><td>${escaped(text)}</td></tr>`,
+    ({ atS, text }) => `<tr><td>${atS.toFixed(1)} s</td><td>${escapeMarkup(text)}</td></tr>`,
   );
   const errors =
     firstErrors.length === 0
       ? []
-      : ['<h2>First errors</h2>', `<pre>${escaped(firstErrors.join('\n'))}</pre>`];
+      : ['<h2>First errors</h2>', `<pre>${escapeMarkup(firstErrors.join('\n'))}</pre>`];
   return [
     '<!doctype html>',
     '<html lang="en">',
-    `<head><meta charset="utf-8"><title>${escaped(title)}</title><style>${style}</style></head>`,
+    `<head><meta charset="utf-8"><title>${escapeMarkup(title)}</title><style>${style}</style></head>`,
     '<body>',
-    `<h1>${escaped(title)}: ${ok ? mark('kept', 'passed') : mark('broken', 'failed')}</h1>`,
-    `<p>${escaped(summary)}. ${escaped(startedAt)}</p>`,
-    `<p>${escaped(drillStatsText(report))}</p>`,
+    `<h1>${escapeMarkup(title)}: ${ok ? mark('kept', 'passed') : mark('broken', 'failed')}</h1>`,
+    `<p>${escapeMarkup(summary)}. ${escapeMarkup(startedAt)}</p>`,
+    `<p>${escapeMarkup(drillStatsText(report))}</p>`,
     `<table>${checkRows.join('\n')}</table>`,
     ...plots,
     '<h2>Timeline</h2>',
@@ -94,12 +95,4 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
 
 function mark(outcome: DrillCheckOutcome, word: string): string {
   return `<span class="${outcome.replace(' ', '-')}">${word}</span>`;
-}
-
-function escaped(text: string): string {
-  return text
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;');
 }

@@ -1,13 +1,11 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { shellQuote } from '../../foundation/std/index.ts';
 import { type CommandInvocation, UsageError } from '../invocation.ts';
 import { ownCommand } from '../own-command.ts';
 import type { SimulationWorkerTask } from './wire.ts';
 
 const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as const;
-
-export const shellQuote = (text: string): string =>
-  /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 /** The task of `--program`, or of a scenario file where there is no config. Otherwise returns undefined. */
 export function programSimulationTaskOf({

@@ -1,6 +1,6 @@
+import { shellQuote } from '../../foundation/std/index.ts';
 import { checkOutRelease } from '../../operations/releases/index.ts';
 import { type CommandInvocation, UsageError } from '../invocation.ts';
-import { shellQuote } from './program.ts';
 import type { SimulationWorkerTask } from './wire.ts';
 
 /**

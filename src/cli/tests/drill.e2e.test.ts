@@ -55,7 +55,7 @@ describe('holdfast drill on a running topology', () => {
     );
     expect(drill.out).toMatch(/\n {4}clean-up +BROKEN\n {6}The client stays\.\n/);
     const page = readFileSync(`${folder.data}/drills/pair-rolling-restart.html`, 'utf8');
-    expect(page).toContain('&lt;b&gt;1&lt;/b&gt; answer is lost');
+    expect(page).toContain('&#60;b&#62;1&#60;/b&#62; answer is lost');
   });
 
   it('fails with the reason when a check cannot be evaluated', async () => {

@@ -1,7 +1,9 @@
+export { preferredEncoding } from './accept-encoding.ts';
 export { readAddress } from './address.ts';
 export { addressKey } from './address-key.ts';
 export { AssertionFailure, assert, must, unreachable } from './assert.ts';
 export { authorityOf, isAuthority } from './authority.ts';
+export { doublingMs, parseRetryAfterMs } from './backoff.ts';
 export { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 export { areCallers } from './callers.ts';
 export { clientAddressFromGateway, unmappedAddress } from './client-address.ts';
@@ -32,6 +34,7 @@ export {
 export { Heap } from './heap.ts';
 export { repeatedInterruptMs } from './interrupts.ts';
 export { exactJsonTextOf, jsonOrUndefined } from './json.ts';
+export { escapeMarkup } from './markup.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
 export { checkOptions, type KnownOptions } from './options.ts';

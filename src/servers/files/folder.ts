@@ -3,7 +3,8 @@ import { realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { SendOptions, SendResult } from '@fastify/send';
-import { chooseEncoding, type PrecompressedEncoding, precompressedExtensions } from './encoding.ts';
+import { preferredEncoding } from '../../foundation/std/index.ts';
+import { type PrecompressedEncoding, precompressedExtensions } from './encoding.ts';
 import { contentSecurityPolicy } from './policy.ts';
 
 export interface FileRequest {
@@ -89,7 +90,7 @@ async function respond(
   );
   if (!isThere) return undefined;
   const available = (['br', 'gzip'] as PrecompressedEncoding[]).filter((each) => ({ br, gzip })[each]);
-  const encoding = chooseEncoding(header('accept-encoding'), available);
+  const encoding = preferredEncoding(header('accept-encoding'), available);
   const given = conditions.map((name) => [name, header(name)]).filter(([, value]) => value !== undefined);
   const chosen = encodeURIComponent(
     file + (encoding === undefined ? '' : precompressedExtensions[encoding]),

@@ -56,7 +56,8 @@ function impureNodes(source: ParsedSourceFile): { line: number; what: string }[]
     found.push({ line: lineNumberOfNode(node), what });
   };
   for (const { name, member, node } of findGlobalVariableUses(source.program)) {
-    if (impure.has(name)) add(node, `\`${name}\``);
+    const readsNoClock = name === 'Date' && member === 'parse';
+    if (impure.has(name) && !readsNoClock) add(node, `\`${name}\``);
     if (name === 'Math' && member === 'random') add(node, '`Math.random`');
   }
   walkAst(source.program, (node) => {

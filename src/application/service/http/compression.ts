@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';
 import { errorCodes, type FastifyInstance, type FastifyRequest } from 'fastify';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { HoldfastError, preferredEncoding } from '../../../foundation/std/index.ts';
 import { codingsOf, contentCodings, decodeWhole } from '../../../network/calls/serving/index.ts';
 
 /**
@@ -65,24 +65,11 @@ export function compressResponses(app: FastifyInstance): void {
       'vary',
       reply.hasHeader('vary') ? `${header('vary')}, accept-encoding` : 'accept-encoding',
     );
-    const coding = preferredCoding(request.headers['accept-encoding'] ?? '');
+    const coding = preferredEncoding(request.headers['accept-encoding'], Object.keys(encoders));
     if (coding === undefined) return payload;
     // The ETag is made weak, because a strong ETag identifies the exact bytes, which compression changes.
     if (header('etag').startsWith('"')) reply.header('etag', `W/${header('etag')}`);
     reply.header('content-encoding', coding).removeHeader('content-length');
     return encoders[coding]?.(payload);
   });
-}
-
-/** The supported coding with the highest weight above 0 (RFC 9110, 12.5.3). */
-function preferredCoding(accepted: string): string | undefined {
-  const weights = new Map<string, number>();
-  for (const entry of accepted.toLowerCase().replaceAll(/\s/g, '').split(',')) {
-    const [name = '', weight = '1'] = entry.split(';q=');
-    weights.set(name, Number(weight));
-  }
-  const weightOf = (coding: string): number => weights.get(coding) ?? weights.get('*') ?? 0;
-  return Object.keys(encoders)
-    .filter((coding) => weightOf(coding) > 0)
-    .sort((one, other) => weightOf(other) - weightOf(one))[0];
 }

@@ -1,5 +1,6 @@
 import type { FieldProblem, TransformMarks } from '../../../foundation/schema/index.ts';
 import type { ErrorCode } from '../../../foundation/std/index.ts';
+import { doublingMs } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /**
@@ -202,7 +203,7 @@ export function releaseLeaseUntil(record: TransactionRecord, dueMs: number | nul
 
 export function backOffTransaction(record: TransactionRecord, nowMs: number): void {
   const { failures } = record;
-  const delayMs = Math.min(limits.backoffMsMin * 2 ** (failures - 1), limits.backoffMsMax);
+  const delayMs = doublingMs(limits.backoffMsMin, failures - 1, limits.backoffMsMax);
   releaseLeaseUntil(
     record,
     nowMs + (failures >= limits.stuckAfterFailures ? limits.stuckRetryMs : delayMs),

@@ -1,4 +1,4 @@
-import { type Core, must, unreachable } from '../../../foundation/std/index.ts';
+import { type Core, doublingMs, must, unreachable } from '../../../foundation/std/index.ts';
 import type { ProcessState, SelfReportedProcessState } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 
@@ -275,7 +275,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       ];
     }
     if (atMs - current.startedMs >= limits.steadyMs) this.#failures = 0;
-    const againInMs = Math.min(limits.backoffFirstMs * 2 ** this.#failures, limits.backoffMaxMs);
+    const againInMs = doublingMs(limits.backoffFirstMs, this.#failures, limits.backoffMaxMs);
     if (!current.asked) this.#failures++;
     effects.push({ kind: 'report', report: { kind: 'ended', exit, againInMs } });
     effects.push({ kind: 'set-timer', delayMs: againInMs });

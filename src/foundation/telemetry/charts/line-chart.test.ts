@@ -41,7 +41,7 @@ describe('a chart', () => {
   it('has an accessible title and description, and its own background', () => {
     const svg = drawLineChart(chart([[1, 2]]));
     expect(svg).toContain('role="img"');
-    expect(svg).toContain('<title id="title">Size &amp; &lt;weight&gt;</title>');
+    expect(svg).toContain('<title id="title">Size &#38; &#60;weight&#62;</title>');
     expect(svg).toContain('<desc id="description">What it shows.</desc>');
     expect(svg).toMatch(/<rect width="960" height="\d+" rx="8" fill="#ffffff"/);
     expect(svg.match(/aria-labelledby="([^"]+)"/)?.[1]).toBe('title description');

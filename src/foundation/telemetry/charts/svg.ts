@@ -1,3 +1,5 @@
+import { escapeMarkup } from '../../std/index.ts';
+
 /**
  * The parts of an SVG image. The image has its own background, because the surrounding web page may be light
  * or dark.
@@ -30,8 +32,8 @@ export function svgDocument(
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${chartWidth} ${height}" role="img"`,
     '  aria-labelledby="title description" font-family="system-ui, sans-serif" font-size="11">',
-    `<title id="title">${escaped(title)}</title>`,
-    `<desc id="description">${escaped(description)}</desc>`,
+    `<title id="title">${escapeMarkup(title)}</title>`,
+    `<desc id="description">${escapeMarkup(description)}</desc>`,
     `<rect width="${chartWidth}" height="${height}" rx="8" fill="#ffffff" stroke="#c8ccd0"/>`,
     svgText(chartMarginLeft, 28, title, 'font-size="15" font-weight="600"'),
     ...lines,
@@ -48,7 +50,7 @@ export function svgText(
   color: string = chartColors.text,
 ): string {
   const place = `x="${roundCoordinate(x)}" y="${roundCoordinate(y)}"`;
-  return `<text ${place} fill="${color}" ${attributes}>${escaped(content)}</text>`;
+  return `<text ${place} fill="${color}" ${attributes}>${escapeMarkup(content)}</text>`;
 }
 
 /** Draws a horizontal grid line with its label. The lowest one is the axis. */
@@ -62,8 +64,4 @@ export function drawGridLine(box: PlotArea, y: number, label: string, isAxis: bo
 
 export function roundCoordinate(value: number): number {
   return Math.round(value * 10) / 10;
-}
-
-function escaped(content: string): string {
-  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

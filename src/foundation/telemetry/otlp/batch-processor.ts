@@ -1,5 +1,5 @@
 import type { Clock, Random, Timer } from '../../host/index.ts';
-import { must } from '../../std/index.ts';
+import { doublingMs, must } from '../../std/index.ts';
 import { limits } from '../limits.ts';
 
 /** The result of sending a batch. `later`: it may be retried. `refused`: it must not be resent unchanged. */
@@ -149,7 +149,7 @@ export class BatchProcessor<Item> {
 
   /** Full jitter keeps a whole fleet from retrying at once when its collector is back. */
   #backoffMs(): number {
-    const ceilingMs = Math.min(limits.exportBackoffMaxMs, limits.exportDelayMs * 2 ** this.#failures);
+    const ceilingMs = doublingMs(limits.exportDelayMs, this.#failures, limits.exportBackoffMaxMs);
     return limits.exportDelayMs + this.#options.random.fraction() * ceilingMs;
   }
 }

@@ -3,7 +3,7 @@ import { unescape as percentDecode } from 'node:querystring';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { keyHeaders } from '../../cluster-key/index.ts';
-import { describeError, keyHeader } from '../../std/index.ts';
+import { describeError, keyHeader, parseRetryAfterMs } from '../../std/index.ts';
 import { clusterHttpAgent, clusterTls } from '../../tls/index.ts';
 import { limits } from '../limits.ts';
 import type { BatchSendResult } from './batch-processor.ts';
@@ -106,8 +106,7 @@ export class OtlpEndpoint {
     }
     const problem = `the backend responded ${statusCode}${detail}`;
     if (!retryable.has(statusCode)) return { outcome: 'refused', problem };
-    const after = String(headers['retry-after']);
-    const afterMs = Number(after) * 1e3 || Date.parse(after) - Date.parse(String(headers.date)) || 0;
+    const afterMs = parseRetryAfterMs(headers['retry-after'], Date.parse(String(headers.date))) ?? 0;
     return { outcome: 'later', problem, afterMs: Math.min(afterMs, limits.exportBackoffMaxMs) };
   }
 

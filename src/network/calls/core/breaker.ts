@@ -1,4 +1,4 @@
-import { assert } from '../../../foundation/std/index.ts';
+import { assert, doublingMs } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /**
@@ -25,7 +25,7 @@ export class CircuitBreaker {
    */
   open(why: string, nowMs: number, random: number): number {
     if (this.state === 'closed') this.#decayBackoff(nowMs);
-    const plainMs = Math.min(limits.ejectionMaxMs, limits.ejectionBaseMs * 2 ** this.#openings);
+    const plainMs = doublingMs(limits.ejectionBaseMs, this.#openings, limits.ejectionMaxMs);
     const forMs = Math.min(limits.ejectionMaxMs, plainMs * (1 + limits.ejectionJitter * random));
     if (plainMs < limits.ejectionMaxMs) this.#openings += 1;
     this.why = why;

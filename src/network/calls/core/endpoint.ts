@@ -1,4 +1,4 @@
-import { assert } from '../../../foundation/std/index.ts';
+import { assert, doublingMs } from '../../../foundation/std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import { CircuitBreaker } from './breaker.ts';
@@ -88,8 +88,8 @@ export class UpstreamEndpoint {
   refused(sentAtMs: number, nowMs: number): void {
     if (this.#refusals > 0 && sentAtMs < this.#refusedAtMs) return;
     this.#refusedAtMs = nowMs;
-    const pauseMs = limits.unreachableBaseMs * 2 ** this.#refusals;
-    this.avoidUntilMs = nowMs + Math.min(pauseMs, limits.unreachableMaxMs);
+    const pauseMs = doublingMs(limits.unreachableBaseMs, this.#refusals, limits.unreachableMaxMs);
+    this.avoidUntilMs = nowMs + pauseMs;
     if (pauseMs < limits.unreachableMaxMs) this.#refusals += 1;
   }
 

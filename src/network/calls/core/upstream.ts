@@ -1,5 +1,5 @@
 import type { Core, HoldfastError } from '../../../foundation/std/index.ts';
-import { assert, must, Prng, unreachable } from '../../../foundation/std/index.ts';
+import { assert, doublingMs, must, Prng, unreachable } from '../../../foundation/std/index.ts';
 import type { DiscoveryView } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { UpstreamPolicy } from '../policy.ts';
@@ -207,7 +207,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   #retry(call: Call<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
     call.state = 'backing-off';
     if (isRequestProvablyUnsent(outcome)) return this.#attempt(call, nowMs);
-    const ceilingMs = Math.min(limits.backoffMaxMs, limits.backoffBaseMs * 2 ** call.attempts);
+    const ceilingMs = doublingMs(limits.backoffBaseMs, call.attempts, limits.backoffMaxMs);
     call.resumeAtMs = nowMs + this.#prng.fraction() * ceilingMs;
     if (call.resumeAtMs < call.deadlineMs) return this.#wait(call);
     // The backoff would outlast the deadline, so the call ends now.

@@ -1,3 +1,4 @@
+import { parseRetryAfterMs } from '../../../foundation/std/index.ts';
 import { misdirectionError } from '../addressee.ts';
 import type { Outcome, Verdict } from '../core/events.ts';
 import type { Target } from '../driver/exchange.ts';
@@ -25,15 +26,9 @@ export function overrideResponse(
 
 export function attemptOutcomeOfResponse(status: number, headers: ResponseHeaders): Outcome {
   const verdict = healthVerdictOfHttpStatus(status);
-  const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
+  const retryAfterMs =
+    verdict === 'overloaded'
+      ? parseRetryAfterMs(headers['retry-after'], Date.parse(String(headers.date)))
+      : undefined;
   return { type: 'answered', verdict, status, retryAfterMs };
-}
-
-/** Returns Retry-After (RFC 9110, 10.2.3) in ms. A date is relative to the response's Date header. */
-function readRetryAfterMs(headers: ResponseHeaders): number | undefined {
-  const value = headers['retry-after'];
-  if (typeof value !== 'string') return undefined;
-  if (/^\d{1,9}$/.test(value)) return Number(value) * 1_000;
-  const ms = Date.parse(value) - Date.parse(String(headers.date));
-  return ms >= 0 ? ms : undefined;
 }

@@ -1,4 +1,4 @@
-import { type Core, unreachable } from '../../../foundation/std/index.ts';
+import { type Core, doublingMs, unreachable } from '../../../foundation/std/index.ts';
 import type { LinkLimits } from '../limits.ts';
 
 export type DiallerEvent =
@@ -73,7 +73,7 @@ export class Dialler implements Core<DiallerEvent, DiallerEffect> {
     this.#closes = closesBefore + (closed ? 1 : 0);
     const isUnwanted = closed && closesBefore > 0;
     if (!isUnwanted) return this.#waitFor(this.#backoffMs(random));
-    return this.#waitFor(Math.min(closedRetryMaxMs, refusedRetryMs * 2 ** (closesBefore - 1)));
+    return this.#waitFor(doublingMs(refusedRetryMs, closesBefore - 1, closedRetryMaxMs));
   }
 
   #dial(): readonly DiallerEffect[] {
@@ -95,6 +95,6 @@ export class Dialler implements Core<DiallerEvent, DiallerEffect> {
 
   #backoffMs(random: number): number {
     const { backoffMinMs, backoffMaxMs } = this.#limits;
-    return random * Math.min(backoffMaxMs, backoffMinMs * 2 ** this.#failures);
+    return random * doublingMs(backoffMinMs, this.#failures, backoffMaxMs);
   }
 }

@@ -1,3 +1,4 @@
+import { doublingMs } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /**
@@ -5,6 +6,6 @@ import { limits } from '../limits.ts';
  * a capped, exponentially growing ceiling.
  */
 export function backoffMs(failures: number, fraction: number): number {
-  const ceilingMs = Math.min(limits.backoffMaxMs, limits.backoffMinMs * 2 ** (failures - 1));
+  const ceilingMs = doublingMs(limits.backoffMinMs, failures - 1, limits.backoffMaxMs);
   return ceilingMs / 2 + (ceilingMs / 2) * fraction;
 }

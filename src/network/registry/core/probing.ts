@@ -1,4 +1,4 @@
-import { type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
+import { type Core, doublingMs, Prng, unreachable } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type {
   ProbeOutcome,
@@ -152,8 +152,8 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
     // noticed.
     const isHeld = this.#hold.untilMs !== undefined && probed.listed;
     if (isHeld) this.#effects.push({ type: 'keep', id });
-    const doubledMs = limits.probeBackoffMinMs * 2 ** (probed.failures - 1);
-    const waitMs = isHeld ? limits.probeIntervalMs : Math.min(limits.probeBackoffMaxMs, doubledMs);
+    const doubledMs = doublingMs(limits.probeBackoffMinMs, probed.failures - 1, limits.probeBackoffMaxMs);
+    const waitMs = isHeld ? limits.probeIntervalMs : doubledMs;
     probed.dueMs = nowMs + this.#spread(waitMs);
   }
 

@@ -1,3 +1,5 @@
+import { shellQuote } from '../../../foundation/std/index.ts';
+
 /** One entry of `services` in a Compose file. */
 export interface ComposeService {
   readonly volumes?: readonly string[] | undefined;
@@ -29,7 +31,7 @@ export const bashCommand = (script: string): string[] => [
  * runs only the first word.
  */
 export const healthcheck = (script: string): object => ({
-  test: ['CMD-SHELL', escapeForCompose(`bash -euc '${script.trim().replaceAll("'", `'\\''`)}'`)],
+  test: ['CMD-SHELL', escapeForCompose(`bash -euc ${shellQuote(script.trim())}`)],
   interval: '5s',
   timeout: '3s',
   start_period: '120s',

@@ -1,5 +1,5 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
-import { describeError } from '../../../foundation/std/index.ts';
+import { describeError, doublingMs, parseRetryAfterMs } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { UndecodedOtlpRequest } from '../otlp/decode.ts';
@@ -110,7 +110,7 @@ export class TelemetryForwarder {
         this.#retry(
           request,
           `it responds with ${response.status}`,
-          Number(response.headers.get('retry-after')),
+          parseRetryAfterMs(response.headers.get('retry-after')),
         );
       } else {
         this.tally.refused += 1;
@@ -120,7 +120,7 @@ export class TelemetryForwarder {
         });
       }
     } catch (error) {
-      this.#retry(request, describeError(error), 0);
+      this.#retry(request, describeError(error));
     }
   }
 
@@ -140,7 +140,7 @@ export class TelemetryForwarder {
     return response;
   }
 
-  #retry(request: UndecodedOtlpRequest, why: string, retryAfterS: number): void {
+  #retry(request: UndecodedOtlpRequest, why: string, requestedMs = 0): void {
     this.#waiting.unshift(request);
     this.#waitingBytes += request.body.length;
     this.#evict();
@@ -148,8 +148,8 @@ export class TelemetryForwarder {
     const { host, log, endpoint } = this.#options;
     if (this.#failures === 1) log.warn({ error: `Telemetry cannot be forwarded to ${endpoint}: ${why}.` });
     if (this.#pause !== undefined) return;
-    const backoffMs = Math.min(limits.forwardBackoffMaxMs, limits.forwardBackoffMs * 2 ** this.#failures);
-    const retryAfterMs = Math.min(limits.forwardBackoffMaxMs, (retryAfterS || 0) * 1_000);
+    const backoffMs = doublingMs(limits.forwardBackoffMs, this.#failures, limits.forwardBackoffMaxMs);
+    const retryAfterMs = Math.min(limits.forwardBackoffMaxMs, requestedMs);
     this.#pause = host.clock.setTimer(Math.max(retryAfterMs, backoffMs * host.random.fraction()), () =>
       this.#resume(),
     );

@@ -1,5 +1,5 @@
 import { Agent, request } from 'undici';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { HoldfastError, parseRetryAfterMs } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { LogDocument } from '../query/document.ts';
 import type { LogShippingSettings } from '../shipping-settings.ts';
@@ -51,7 +51,7 @@ export class LogShippingDestination {
       dispatcher: this.#agent,
       signal: AbortSignal.timeout(limits.shippingTimeoutMs),
     });
-    const retryAfterMs = Number(response.headers['retry-after']) * 1_000 || undefined;
+    const retryAfterMs = parseRetryAfterMs(response.headers['retry-after']);
     return { status: response.statusCode, text: await response.body.text(), retryAfterMs };
   }
 

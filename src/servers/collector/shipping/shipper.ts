@@ -3,7 +3,7 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Host } from '../../../foundation/host/index.ts';
-import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { describeError, doublingMs, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { LogDocument } from '../query/document.ts';
@@ -184,10 +184,7 @@ export class LogShipper {
     const { host, log } = this.#parts;
     if (this.error === undefined) log.warn({ error: `Logs wait for ${this.#url}: ${why}` });
     this.error = why;
-    const backoffMs = Math.min(
-      limits.shippingBackoffMs * 2 ** this.#failures++,
-      limits.shippingBackoffMaxMs,
-    );
+    const backoffMs = doublingMs(limits.shippingBackoffMs, this.#failures++, limits.shippingBackoffMaxMs);
     const jitteredMs = backoffMs * (0.5 + host.random.u32() / 2 ** 33);
     await this.#pause(Math.max(jitteredMs, Math.min(retryAfterMs, limits.shippingTimeoutMs)));
   }

@@ -1,3 +1,4 @@
+import { parseRetryAfterMs } from '../../../foundation/std/index.ts';
 import type { Verdict } from '../../../network/calls/index.ts';
 import type { HttpHeadParser } from '../../../network/http1/index.ts';
 import { gatewayHeaderCodes } from './headers.ts';
@@ -9,13 +10,12 @@ export function healthVerdictOfStatus(status: number): Verdict {
 }
 
 /**
- * Parses Retry-After if it is in whole seconds. A date is not interpreted here, and is left to the client.
+ * Parses Retry-After if it is in seconds. A date is not interpreted here, and is left to the client.
  */
 export function retryAfterMsOf(head: HttpHeadParser): number | undefined {
   for (let index = 0; index < head.fieldCount; index++) {
     if (head.codeAt(index) !== gatewayHeaderCodes.retryAfter) continue;
-    const value = head.valueAt(index);
-    return /^\d{1,9}$/.test(value) ? Number(value) * 1_000 : undefined;
+    return parseRetryAfterMs(head.valueAt(index));
   }
   return undefined;
 }

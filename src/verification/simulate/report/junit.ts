@@ -1,5 +1,5 @@
+import { escapeMarkup } from '../../../foundation/std/index.ts';
 import { describeCause } from './entry.ts';
-import { escapeMarkup } from './page.ts';
 import type { SimulateSummary } from './summary.ts';
 import { describeUntested } from './untested.ts';
 

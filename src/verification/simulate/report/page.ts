@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { describeError } from '../../../foundation/std/index.ts';
+import { describeError, escapeMarkup } from '../../../foundation/std/index.ts';
 import { shortenIds } from '../calls/describe.ts';
 import type { Finding, ReportDiffLine } from '../findings/finding.ts';
 import { limits } from '../primitives/limits.ts';
@@ -11,10 +11,6 @@ import { describeCode, headlineOf } from './entry.ts';
 import { reportStylesheet } from './style.ts';
 
 const fileNameLengthMax = 80;
-
-/** Escapes text for HTML and XML. XML allows almost no control characters. */
-export const escapeMarkup = (text: string): string =>
-  text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`).replace(/[^\P{Cc}\n\t]/gu, '');
 
 const withCode = (text: string): string => escapeMarkup(text).replace(/`([^`]+)`/g, '<code>$1</code>');
 

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
+import { shellQuote } from '../../../../foundation/std/index.ts';
 import { isInPrivateNamespaces, socketFiles, socketFilesOf } from './namespaces.ts';
 
 /** The scratch file system covers a folder that always exists and is not needed, so it leaves no trace. */
@@ -29,8 +30,7 @@ const steps = `set -e
   mkdir ${root} ${stage}/old ${stage}/tmp
   mount --rbind / ${root}`;
 
-const step = (...words: string[]): string =>
-  words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
+const step = (...words: string[]): string => words.map(shellQuote).join(' ');
 const isWithin = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
 function mounts(): { path: string; options: string }[] {
