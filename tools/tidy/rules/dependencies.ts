@@ -13,6 +13,7 @@ const exampleDependencies = [
   'luxon',
   'nodemailer',
   'read-excel-file',
+  'rrule-temporal',
 ];
 
 /**

@@ -238,14 +238,18 @@ it.each(['', '<html>Sign in</html>', calendarOf(hourAt(':20270701T100000Z')).rep
   },
 );
 
+it('ends a rule that never applies', () => {
+  expect(busy(hourAt(':20270101T100000Z', 'RRULE:FREQ=HOURLY;BYMONTH=2;BYMONTHDAY=30'))).toHaveLength(1);
+});
+
 it('refuses too many repetitions', () => {
   const all = (count) => [...Array(count).keys()].join();
   const rule = `RRULE:FREQ=YEARLY;BYDAY=MO,TU,WE,TH,FR,SA,SU;BYHOUR=${all(24)};BYMINUTE=${all(60)}`;
   expect(() => read(hourAt(':20270101T000000Z', rule))).toThrow('too many events or repetitions');
 });
 
-it('stops the thread of a rule that never yields', async () => {
-  const endless = hourAt(':20270101T100000Z', 'RRULE:FREQ=HOURLY;BYMONTH=2;BYMONTHDAY=30');
-  const reading = readInThread(new Blob([calendarOf(endless)]), options, AbortSignal.timeout(500));
+it('stops the thread of a file that takes too long', async () => {
+  const slow = hourAt(':20270101T100000Z', 'RRULE:FREQ=SECONDLY');
+  const reading = readInThread(new Blob([calendarOf(slow)]), options, AbortSignal.timeout(10));
   await expect(reading).rejects.toThrow('took more than');
 });
