@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { runNodeSync } from 'holdfast/service/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { runNodeSync } from '../src/application/service/testing/index.ts';
 import { readRegressionSeeds } from './regressions.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));

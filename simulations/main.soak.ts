@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { runNodeSync } from 'holdfast/service/testing';
 import { expect, inject, it } from 'vitest';
+import { runNodeSync } from '../src/application/service/testing/index.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));
 

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
-import { describeFailure, runScenario, type Scenario, simulatorLimits } from 'holdfast/simulator';
+import { describeFailure, runScenario, type Scenario } from 'holdfast/simulator';
+import { simulatorLimits } from '../src/verification/simulator/index.ts';
 import {
   defaultSeedCount,
   type PlantedBugScenario,

@@ -1,12 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import {
-  describeFailure,
-  type RunResult,
-  runSeeds,
-  type Scenario,
-  simulatorLimits,
-} from 'holdfast/simulator';
+import { describeFailure, type RunResult, runSeeds, type Scenario } from 'holdfast/simulator';
+import { simulatorLimits } from '../src/verification/simulator/index.ts';
 import { hasReachedStatedLimit } from './stated-limit.ts';
 import type { SeedHash } from './trace-hashes.ts';
 import { TracePrinter } from './trace-printer.ts';

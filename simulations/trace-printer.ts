@@ -1,4 +1,5 @@
-import { type Scenario, type Simulation, simulatorLimits } from 'holdfast/simulator';
+import type { Scenario, Simulation } from 'holdfast/simulator';
+import { simulatorLimits } from '../src/verification/simulator/index.ts';
 
 /**
  * The number of trace lines collected before they are printed. It is well below the number that a simulation

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { nodeOutput } from 'holdfast/service/testing';
-import { errorCodes } from 'holdfast/std';
-import { checkTopology, loadTopology } from 'holdfast/topology';
 import { expect, it } from 'vitest';
+import { nodeOutput } from '../src/application/service/testing/index.ts';
+import { errorCodes } from '../src/foundation/std/index.ts';
+import { checkTopology, loadTopology } from '../src/operations/topology/index.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 
@@ -95,11 +95,4 @@ it('docs/internals/simulator.md shows what its example prints', async () => {
   const [, code = '', output] = /```ts\n(.*?)```.*?```text\n(.*?)```/s.exec(guide) ?? [];
   const args = ['--input-type=module-typescript', '--eval', code];
   expect(await nodeOutput(args, { cwd: root, env: {}, plain: true })).toBe(output);
-});
-
-it('the manual names every import of the package', () => {
-  const index = readFileSync(path.join(root, 'docs/reference/imports.md'), 'utf8');
-  const { exports } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  const imports = Object.keys(exports).map((key) => key.replace('.', 'holdfast'));
-  expect(imports.filter((name) => !index.includes(`\`${name}\``))).toEqual(['holdfast/package.json']);
 });

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import { runNodeSync } from 'holdfast/service/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runNodeSync } from '../src/application/service/testing/index.ts';
 import { createSetupScriptTestProject, type SetupScriptTestProject } from './setup/small-project.ts';
 
 const stamp = 'node_modules/.holdfast-setup';

@@ -1,16 +1,14 @@
-import {
-  type Balance,
-  Exchange,
-  fixedDiscovery,
-  type Instance,
-  type Sending,
-  type Target,
-  UpstreamDriver,
-  type UpstreamPolicy,
-} from 'holdfast/calls';
+import { fixedDiscovery, type Instance, type UpstreamPolicy } from 'holdfast/calls';
 import type { Host } from 'holdfast/host';
 import { createSimulation } from 'holdfast/simulator';
 import { Prng } from 'holdfast/std';
+import {
+  type Balance,
+  Exchange,
+  type Sending,
+  type Target,
+  UpstreamDriver,
+} from '../../src/network/calls/index.ts';
 
 /**
  * Reproduces the experiment of "Beyond Round Robin: Load Balancing for Latency" (Linkerd, 16 March 2016) from

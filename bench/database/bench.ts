@@ -1,9 +1,9 @@
 import { type Database, openDatabase, sql } from 'holdfast/database';
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { nodeHost } from 'holdfast/host/node';
 import { Meter } from 'holdfast/telemetry';
 import { type IsolationLevel, Kysely, PostgresDialect } from 'kysely';
 import pg from 'pg';
+import { PostgresCluster } from '../../src/storage/database/testing/postgres/index.ts';
 import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { PostgresCluster } from '../../src/storage/database/testing/postgres/index.ts';
 import { FrameworkProcesses } from '../compare/stack.ts';
 import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts';
 import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { PostgresCluster } from '../../src/storage/database/testing/postgres/index.ts';
 import { cpuUsOf, memoryMibOf, startMeasuredProcess, toMeasuredProcess } from '../measure/child.ts';
 import type { ThroughputSample } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';

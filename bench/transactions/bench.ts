@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { newSqlite } from 'holdfast/database/testing';
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { PostgresCluster } from '../../src/storage/database/testing/postgres/index.ts';
 import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,

@@ -1,9 +1,9 @@
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { nodeHost } from 'holdfast/host/node';
 import { defineService, startService } from 'holdfast/service';
 import { must } from 'holdfast/std';
 import { defineSaga, openCoordinator } from 'holdfast/transactions';
 import pg from 'pg';
+import { PostgresCluster } from '../../src/storage/database/testing/postgres/index.ts';
 import { loadComparisonLibrary } from '../calls/peers.ts';
 import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';

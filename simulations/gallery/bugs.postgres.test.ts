@@ -1,5 +1,5 @@
-import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
+import { postgresUrl } from '../../src/storage/database/testing/postgres/index.ts';
 import releasedIds from './finding-ids-0.4.0.json' with { type: 'json' };
 import fullIds from './finding-ids-0.6.0.json' with { type: 'json' };
 import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { TestProcess } from 'holdfast/service/testing';
 import { beforeAll, expect, inject, it } from 'vitest';
+import { TestProcess } from '../../src/application/service/testing/index.ts';
 import { installThirdPartyLibraries, thirdPartyLibraryTestPrograms } from './matrix.ts';
 
 const seeds = inject('isFull') ? '50' : '15';

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { describe, expect, inject, it } from 'vitest';
+import { postgresUrl } from '../../src/storage/database/testing/postgres/index.ts';
 import { additiveReleaseEdits, releaseTestCases } from './releases.ts';
 import { createReleaseTestProject } from './testing/project.ts';
 

@@ -1,7 +1,7 @@
 import { startService } from 'holdfast/service';
-import { steadyHost } from 'holdfast/service/testing';
-import { createLogger } from 'holdfast/telemetry';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { steadyHost } from '../../src/application/service/testing/index.ts';
+import { createLogger } from '../../src/foundation/telemetry/index.ts';
 import { echoServiceA } from './service-a/service.ts';
 import { echoServiceB } from './service-b/service.ts';
 import echo from './system.ts';

@@ -4,9 +4,10 @@ import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { freePort, TestFolder } from 'holdfast/service/testing';
+import { freePort } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { TestFolder } from '../../src/application/service/testing/index.ts';
 import { KvsTestCluster } from './testing/cluster.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
 

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
-import { TestProcess } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
+import { TestProcess } from '../../src/application/service/testing/index.ts';
 
 /** Runs the container image's health check as a process. */
 

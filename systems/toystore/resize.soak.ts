@@ -1,5 +1,6 @@
-import { holdfastBin, nodeOutput, until } from 'holdfast/service/testing';
+import { until } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
+import { holdfastBin, nodeOutput } from '../../src/application/service/testing/index.ts';
 import { auditOrders } from './testing/audit.ts';
 import { RecordingTestCustomers } from './testing/customers.ts';
 import { ToystoreUnderTest } from './testing/toystore.ts';

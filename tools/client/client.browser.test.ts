@@ -4,8 +4,8 @@ import path from 'node:path';
 import { newSqlite } from 'holdfast/database/testing';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
-import { resolveTopology } from 'holdfast/topology';
 import { expect, it, onTestFinished } from 'vitest';
+import { resolveTopology } from '../../src/operations/topology/index.ts';
 import { bundleForBrowser } from './testing/bundle.ts';
 import { PhotoAlbumTestApi } from './testing/contracts.ts';
 

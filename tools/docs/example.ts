@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { nodeOutput, TestFolder } from 'holdfast/service/testing';
 import { expect, onTestFinished } from 'vitest';
+import { nodeOutput, TestFolder } from '../../src/application/service/testing/index.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 

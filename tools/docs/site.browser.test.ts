@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import express from 'express';
-import { nodeOutput } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { expect, it, onTestFinished } from 'vitest';
+import { nodeOutput } from '../../src/application/service/testing/index.ts';
 
 it('builds a site with navigation, search, an API reference and llms.txt', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-site-'));

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { globSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { TestFolder } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
+import { TestFolder } from '../../src/application/service/testing/index.ts';
 import {
   giftCardGuideCliArguments,
   giftCardGuideExpectedReport,

@@ -5,7 +5,7 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
-import { TestProcess } from 'holdfast/service/testing';
+import { TestProcess } from '../../src/application/service/testing/index.ts';
 
 /**
  * A test project for the set-up script, with two packages and an npm registry to install them from.

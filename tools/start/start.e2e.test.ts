@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
-import type { TestProcess } from 'holdfast/service/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import type { TestProcess } from '../../src/application/service/testing/index.ts';
 import { CheckoutCopy } from './testing/checkout-copy.ts';
 
 const config = `import echo from './systems/echo/system.ts';

@@ -1,8 +1,8 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { runNodeSync } from 'holdfast/service/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { runNodeSync } from '../../src/application/service/testing/index.ts';
 
 const tools = path.resolve(import.meta.dirname, '..');
 const passingTest = "import { it } from 'vitest';\nit('works', () => {});";

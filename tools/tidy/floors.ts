@@ -35,6 +35,7 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
     'http',
     'lifecycle',
     'index.ts',
+    'public.ts',
   ],
   'src/servers/collector': [
     ['core', 'gen', 'limits.ts', 'shipping-settings.ts'],

@@ -1,6 +1,6 @@
 import path from 'node:path';
-import { runNodeSync } from 'holdfast/service/testing';
 import { describe, expect, it } from 'vitest';
+import { runNodeSync } from '../../src/application/service/testing/index.ts';
 import { withTemporaryRepository } from './small-tree.ts';
 
 function tidy(files: Record<string, string>): { status: number | null; stdout: string; stderr: string } {

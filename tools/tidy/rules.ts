@@ -7,11 +7,11 @@ import { importViaIndexRule } from './rules/entry.ts';
 import { packageExportsRule } from './rules/exports.ts';
 import { floorsRule } from './rules/floors.ts';
 import { functionLengthRule } from './rules/function-size.ts';
-import { internalImportsRule } from './rules/internal.ts';
 import { brokenLinksRule } from './rules/links.ts';
 import { fileNamingRule } from './rules/names.ts';
 import { serverTestFileNameRule } from './rules/needed-server.ts';
 import { noVerificationImportsRule } from './rules/proof.ts';
+import { publicApiRule } from './rules/public-api.ts';
 import { deterministicCoreRule } from './rules/pure.ts';
 import { realHostImportRule } from './rules/real-host.ts';
 import { npmScriptsRule } from './rules/scripts.ts';
@@ -30,7 +30,6 @@ export const lintRules: readonly LintRule[] = [
     realHostImportRule,
     noVerificationImportsRule,
     exampleSystemImportsRule,
-    internalImportsRule,
     floorsRule,
     bookingSqlRule,
     declaredDependenciesRule,
@@ -45,5 +44,5 @@ export const lintRules: readonly LintRule[] = [
     testTimeoutsRule,
     todoCommentRule,
   ],
-  ...[npmScriptsRule, packageExportsRule, brokenLinksRule, architectureDocRule],
+  ...[npmScriptsRule, packageExportsRule, publicApiRule, brokenLinksRule, architectureDocRule],
 ];

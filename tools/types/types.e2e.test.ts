@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { runNodeSync } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
+import { runNodeSync } from '../../src/application/service/testing/index.ts';
 
 // Tests are not type-checked, so assertions about types belong in the fixtures.
 it('compiles the fixtures with exactly the expected errors', () => {

@@ -7,11 +7,12 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { askPostgres, newPostgres } from 'holdfast/database/testing/postgres';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { askPostgres } from '../../src/storage/database/testing/postgres/index.ts';
 import { checkOutRelease, currentCheckoutPath } from '../../systems/barbershop/testing/release.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'holdfast-upgrade-'));

@@ -2,8 +2,8 @@ import { execFile } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { holdfastBin, TestFolder, TestProcess } from 'holdfast/service/testing';
 import { expect, onTestFinished } from 'vitest';
+import { holdfastBin, TestFolder, TestProcess } from '../../../src/application/service/testing/index.ts';
 
 /** The application in a git repository of its own, with the old release committed. */
 export async function createReleaseTestProject(path = '') {

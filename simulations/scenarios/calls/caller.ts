@@ -1,6 +1,7 @@
-import type { CallOptions, Discovery, UpstreamDriver } from 'holdfast/calls';
+import type { Discovery } from 'holdfast/calls';
 import type { Host } from 'holdfast/host';
 import type { Prng } from 'holdfast/std';
+import type { CallOptions, UpstreamDriver } from '../../../src/network/calls/index.ts';
 import { CircuitBreakerCheck } from './checks/breakers.ts';
 import { CallCompletionCheck } from './checks/endings.ts';
 import { StaleAttemptCheck } from './checks/epochs.ts';

@@ -1,6 +1,6 @@
-import { Exchange, type Sending, type Target, type Verdict } from 'holdfast/calls';
 import type { Host } from 'holdfast/host';
 import { HoldfastError } from 'holdfast/std';
+import { Exchange, type Sending, type Target, type Verdict } from '../../../src/network/calls/index.ts';
 import type { InvariantViolations } from './rules.ts';
 
 /** A request, which is sent as one line. */

@@ -1,4 +1,4 @@
-import type { UpstreamDriver } from 'holdfast/calls';
+import type { UpstreamDriver } from '../../../src/network/calls/index.ts';
 import { loadMutant } from '../../load-mutant.ts';
 import type { UpstreamCallMutant } from './mutants.ts';
 

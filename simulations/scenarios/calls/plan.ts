@@ -1,5 +1,6 @@
-import type { Balance, UpstreamPolicy } from 'holdfast/calls';
+import type { UpstreamPolicy } from 'holdfast/calls';
 import type { Prng } from 'holdfast/std';
+import type { Balance } from '../../../src/network/calls/index.ts';
 
 /**
  * `ordinary` allows any fault. To isolate one fault's effect, `poison` injects only requests that fail on

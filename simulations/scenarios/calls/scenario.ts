@@ -1,6 +1,7 @@
-import { UpstreamDriver } from 'holdfast/calls';
-import { calm, type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
+import { type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { UpstreamDriver } from '../../../src/network/calls/index.ts';
+import { calm } from '../../../src/verification/simulator/index.ts';
 import {
   healthyInstanceBehaviour,
   randomInstanceBehaviour,

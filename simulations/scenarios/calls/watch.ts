@@ -1,4 +1,4 @@
-import type { Outcome, UpstreamDriver } from 'holdfast/calls';
+import type { Outcome, UpstreamDriver } from '../../../src/network/calls/index.ts';
 
 export type UpstreamStateMachine = UpstreamDriver['core'];
 export type ObservedUpstreamEndpoint = UpstreamStateMachine['fleet']['eligible'][number];

@@ -1,4 +1,10 @@
-import { compareVersions, decodeToken, type State, versionOf, type Write } from 'holdfast/causal-store';
+import { decodeToken } from 'holdfast/causal-store';
+import {
+  compareVersions,
+  type State,
+  versionOf,
+  type Write,
+} from '../../../src/storage/causal-store/index.ts';
 import type { SimulatedCausalReplica } from './replica.ts';
 
 /** A write that was acknowledged to a client. */

@@ -1,7 +1,8 @@
 import type { openCausalStore } from 'holdfast/causal-store';
-import { ReplicasChecker } from 'holdfast/checkers';
-import { calm, type Scenario, type Simulation, type Subject } from 'holdfast/simulator';
+import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { ReplicasChecker } from '../../../src/verification/checkers/index.ts';
+import { calm } from '../../../src/verification/simulator/index.ts';
 import { type CausalStoreMutant, causalStoreLoader } from './mutants.ts';
 import type { SimulatedCausalReplica } from './replica.ts';
 import { numberedNames, startReplicas, writeAt } from './scripted-replicas.ts';

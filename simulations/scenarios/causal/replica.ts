@@ -1,13 +1,9 @@
-import {
-  type CausalStore,
-  type CausalStoreOptions,
-  type openCausalStore,
-  versionOf,
-  type Write,
-} from 'holdfast/causal-store';
-import type { ReplicaState, ReplicasChecker } from 'holdfast/checkers';
+import type { CausalStore, CausalStoreOptions, openCausalStore } from 'holdfast/causal-store';
 import type { Host } from 'holdfast/host';
-import { type SimulatedHost, type Simulation, TraceHash } from 'holdfast/simulator';
+import type { SimulatedHost, Simulation } from 'holdfast/simulator';
+import { versionOf, type Write } from '../../../src/storage/causal-store/index.ts';
+import type { ReplicaState, ReplicasChecker } from '../../../src/verification/checkers/index.ts';
+import { TraceHash } from '../../../src/verification/simulator/index.ts';
 import { removeFilesInFolder } from './files.ts';
 
 export const causalReplicaPort = 8090;

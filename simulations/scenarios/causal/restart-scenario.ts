@@ -1,6 +1,7 @@
 import type { openCausalStore } from 'holdfast/causal-store';
-import { calm, type Scenario, type Simulation, type Subject } from 'holdfast/simulator';
+import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { calm } from '../../../src/verification/simulator/index.ts';
 import { type CausalStoreMutant, causalStoreLoader } from './mutants.ts';
 import { holds, numberedNames, startReplicas, writeAt } from './scripted-replicas.ts';
 

@@ -1,19 +1,9 @@
-import {
-  decodeToken,
-  type openCausalStore,
-  type State,
-  versionOf,
-  type Write,
-} from 'holdfast/causal-store';
-import {
-  CausalHistory,
-  checkCausal,
-  checkCausalPerKey,
-  type ReplicaState,
-  ReplicasChecker,
-} from 'holdfast/checkers';
+import { decodeToken, type openCausalStore } from 'holdfast/causal-store';
+import { CausalHistory, checkCausal, checkCausalPerKey } from 'holdfast/checkers';
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { type State, versionOf, type Write } from '../../../src/storage/causal-store/index.ts';
+import { type ReplicaState, ReplicasChecker } from '../../../src/verification/checkers/index.ts';
 import { randomGroupFault } from '../group-fault-schedule.ts';
 import { ConvergenceCheck } from './convergence-check.ts';
 import { DurabilityCheck } from './durability-check.ts';

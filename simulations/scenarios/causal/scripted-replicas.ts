@@ -1,6 +1,6 @@
 import type { openCausalStore } from 'holdfast/causal-store';
-import { ReplicasChecker } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
+import { ReplicasChecker } from '../../../src/verification/checkers/index.ts';
 import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
 
 /** Starts replicas that each have all of these names in their view, for a scenario that follows a script. */

@@ -1,6 +1,7 @@
-import { decodeToken, type State, type StoreResult, type Write } from 'holdfast/causal-store';
+import { decodeToken, type StoreResult } from 'holdfast/causal-store';
 import type { CausalHistory } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
+import type { State, Write } from '../../../src/storage/causal-store/index.ts';
 import { AvailabilityCheck } from './availability-check.ts';
 import type { AcknowledgedWrite } from './durability-check.ts';
 import type { CausalScenarioParameters } from './plan.ts';

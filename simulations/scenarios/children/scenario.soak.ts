@@ -1,7 +1,7 @@
-import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { simulate } from 'holdfast/simulate';
 import * as library from 'holdfast/transactions';
 import { expect, inject, it } from 'vitest';
+import { postgresUrl } from '../../../src/storage/database/testing/postgres/index.ts';
 import { loadMutatedTransactions } from '../transactions/mutants.ts';
 import { childSagasScenario } from './scenario.ts';
 

@@ -1,5 +1,6 @@
-import { calm, type FaultProfile, swarm } from 'holdfast/simulator';
+import { type FaultProfile, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
+import { calm } from '../../../src/verification/simulator/index.ts';
 
 /**
  * Half of the runs get a random half of all fault kinds. The other runs repeat one fault: power cuts of all

@@ -1,5 +1,5 @@
-import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
+import type { LogBuffers } from '../../../src/storage/replicated-log/index.ts';
 import { groupFaults } from '../group-fault-schedule.ts';
 import { idleOperator, type OperatorPlan } from './operator-plan.ts';
 

@@ -4,10 +4,10 @@ import type {
   openReplicatedLog,
   ReplicatedLog,
   ReplicatedLogOptions,
-  WatchApplied,
 } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import { assert } from 'holdfast/std';
+import type { WatchApplied } from '../../../src/storage/replicated-log/index.ts';
 import { peerPort } from './group-replica.ts';
 import { AppendListStateMachine } from './machine.ts';
 import { RestoreLimit } from './restore-limit.ts';

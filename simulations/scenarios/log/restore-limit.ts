@@ -1,4 +1,4 @@
-import type { Replica } from 'holdfast/replicated-log';
+import type { Replica } from '../../../src/storage/replicated-log/index.ts';
 import { StatedLimitReached } from '../../stated-limit.ts';
 
 type PersistentState = Replica['state'];

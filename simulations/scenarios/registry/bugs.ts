@@ -14,7 +14,7 @@ import type {
   WatchFrame,
   WatchListener,
   WatchRequest,
-} from 'holdfast/registry';
+} from '../../../src/network/registry/index.ts';
 
 /** Planted bugs. The checks must find each one, or they prove nothing. */
 export const plantedRegistryBugs = {

@@ -1,7 +1,13 @@
 import type { DiscoveryView, Instance } from 'holdfast/calls';
-import { type Change, decodeFrame, type Position, SseParser, type WatchFrame } from 'holdfast/registry';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import {
+  type Change,
+  decodeFrame,
+  type Position,
+  SseParser,
+  type WatchFrame,
+} from '../../../src/network/registry/index.ts';
 import { RegistryEpochHistory } from './history.ts';
 import { HeartbeatTracker } from './silence.ts';
 import type { WatchStreamObserver } from './transport.ts';

@@ -1,4 +1,9 @@
-import { type Change, type Registered, sameInstance, type WatchFrame } from 'holdfast/registry';
+import {
+  type Change,
+  type Registered,
+  sameInstance,
+  type WatchFrame,
+} from '../../../src/network/registry/index.ts';
 
 /** All changes in one epoch of a registry, from which the frames that a watcher must get are derived. */
 export class RegistryEpochHistory {

@@ -1,11 +1,5 @@
 import type { Host } from 'holdfast/host';
-import {
-  createRegistryClient,
-  EmbeddedStore,
-  newIncarnation,
-  type RegistryStore,
-  sameInstances,
-} from 'holdfast/registry';
+import { createRegistryClient } from 'holdfast/registry';
 import {
   type FaultKind,
   type Scenario,
@@ -14,6 +8,12 @@ import {
   type Subject,
   swarm,
 } from 'holdfast/simulator';
+import {
+  EmbeddedStore,
+  newIncarnation,
+  type RegistryStore,
+  sameInstances,
+} from '../../../src/network/registry/index.ts';
 import { BuggyRegistryStore, NonRenewingRegistryTransport, type PlantedRegistryBug } from './bugs.ts';
 import { RegistryInvariantChecks, registeredServiceName } from './checks.ts';
 import { serveSimulatedRegistry } from './server.ts';

@@ -1,4 +1,5 @@
 import type { Connection, ConnectionHandlers, Host } from 'holdfast/host';
+import type { Simulation } from 'holdfast/simulator';
 import {
   encodeFrame,
   type PutOutcome,
@@ -6,8 +7,7 @@ import {
   type RegistrationResponse,
   type RegistryStore,
   type WatchFrame,
-} from 'holdfast/registry';
-import type { Simulation } from 'holdfast/simulator';
+} from '../../../src/network/registry/index.ts';
 import {
   type RegistryRequestDatagram,
   type RegistryResponseDatagram,

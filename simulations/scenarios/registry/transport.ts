@@ -1,4 +1,5 @@
 import type { Connection, Host } from 'holdfast/host';
+import type { Simulation } from 'holdfast/simulator';
 import {
   formatPosition,
   type Position,
@@ -7,8 +8,7 @@ import {
   type RegistryTransport,
   type RemoveCall,
   type WatchListener,
-} from 'holdfast/registry';
-import type { Simulation } from 'holdfast/simulator';
+} from '../../../src/network/registry/index.ts';
 
 export const simulatedRegistryPort = 8500;
 

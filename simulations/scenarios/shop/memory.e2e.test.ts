@@ -1,6 +1,8 @@
-import { nodeOutput } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
+import { nodeOutput } from '../../../src/application/service/testing/index.ts';
 import { shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
+
+const telemetryUrl = new URL('../../../src/foundation/telemetry/index.ts', import.meta.url).href;
 
 /**
  * Runs three seeds, and prints whether each one's logger and client have survived a garbage collection. A run
@@ -9,7 +11,7 @@ import { shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
 const program = `
   import { setImmediate } from 'node:timers/promises';
   import { simulate } from 'holdfast/simulate';
-  import { createLogger } from 'holdfast/telemetry';
+  import { createLogger } from '${telemetryUrl}';
   import scenario from '${shopTemplateUrl}scenario.ts';
 
   const loggers = [];

@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { nodeOutput } from 'holdfast/service/testing';
 import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
+import { nodeOutput } from '../../../src/application/service/testing/index.ts';
 import scenario from '../../../templates/app/scenario.ts';
 import { shopServiceModulePaths, shopTemplateUrl } from './set-up.ts';
 

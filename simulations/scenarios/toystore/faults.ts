@@ -1,5 +1,6 @@
-import { calm, type FaultProfile, faultKinds, swarm } from 'holdfast/simulator';
+import { type FaultProfile, swarm } from 'holdfast/simulator';
 import type { Prng } from 'holdfast/std';
+import { calm, faultKinds } from '../../../src/verification/simulator/index.ts';
 
 /**
  * Disks are not corrupted, wiped or restored here, because the catalog's disk is the only record of sales and

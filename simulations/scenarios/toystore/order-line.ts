@@ -1,7 +1,7 @@
 import type { Host, Timer } from 'holdfast/host';
-import type { CheckResult, LeaderEffect, LeaderEvent } from 'holdfast/replicas';
-import { LeaderCore, replicaLimits } from 'holdfast/replicas';
 import { drive, unreachable } from 'holdfast/std';
+import type { CheckResult, LeaderEffect, LeaderEvent } from '../../../src/application/replicas/index.ts';
+import { LeaderCore, replicaLimits } from '../../../src/application/replicas/index.ts';
 import { type SimulatedRequestOutcome, sendSimulatedRequest } from './exchange.ts';
 import { type OrderReply, type OrderServiceRequest, orderServicePort } from './replica.ts';
 

@@ -1,5 +1,5 @@
-import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
+import type { LogBuffers } from '../../../src/storage/replicated-log/index.ts';
 import type { Product } from '../../../systems/toystore/product.ts';
 import type { OperatorPlan } from '../log/operator-plan.ts';
 

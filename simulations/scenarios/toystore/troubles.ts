@@ -1,5 +1,6 @@
-import type { DiskImage, SimulatedHost, Simulation } from 'holdfast/simulator';
+import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import type { DiskImage } from '../../../src/verification/simulator/index.ts';
 import { randomGroupFault } from '../group-fault-schedule.ts';
 import { ReplicaGroupFaults } from '../log/group-faults.ts';
 import { addMissingMember, leaderAmong } from '../log/group-replica.ts';

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import { sql } from 'holdfast/database';
-import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { defineService } from 'holdfast/service';
 import { simulate } from 'holdfast/simulate';
 import { HoldfastError } from 'holdfast/std';
 import * as library from 'holdfast/transactions';
 import { expect, it } from 'vitest';
+import { postgresUrl } from '../../../src/storage/database/testing/postgres/index.ts';
 import { loadMutant } from '../../load-mutant.ts';
 
 const provider = 'https://pay.example.com';

@@ -1,6 +1,7 @@
 import type { Simulated } from 'holdfast/simulate';
 import { keyHeader } from 'holdfast/std';
-import { locksPath, type TransactionDetails, transactionsPath } from 'holdfast/transactions';
+import type { TransactionDetails } from 'holdfast/transactions';
+import { locksPath, transactionsPath } from '../../../src/application/transactions/index.ts';
 import { participantNames } from './services.ts';
 
 const roundMs = 300;

@@ -16,18 +16,12 @@ export { admitsLabClients, guardUnlessLab, isLabMode } from './access/lab.ts';
 export { foreignHostMessage, isForeignHost } from './access/lab-host.ts';
 export type { Colocation, NotificationRelay } from './colocation.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
-export type {
-  /** @deprecated Use `ErrorResponse`. */
-  ErrorResponse as ErrorAnswer,
-} from './errors.ts';
 export {
   defaultErrorBody,
   type ErrorBody,
   type ErrorResponse,
   refusal,
   toErrorResponse,
-  /** @deprecated Use `toErrorResponse`. */
-  toErrorResponse as answerTo,
   wantsEnvelope,
 } from './errors.ts';
 export { acceptBodies } from './http/body.ts';

@@ -1,2 +1,25 @@
-export * from '../../foundation/telemetry/index.ts';
-export * from '../../storage/metrics/index.ts';
+export {
+  type Attributes,
+  type ChartPanel,
+  type Counter,
+  type Family,
+  type Histogram,
+  type LineChart,
+  type LogFields,
+  type Logger,
+  loadCharts,
+  Meter,
+  type Metric,
+  type MetricInfo,
+  prometheusText,
+  type Reading,
+  type Timeline,
+  type TimelineSeries,
+} from '../../foundation/telemetry/index.ts';
+export {
+  countEvents,
+  type ProtocolEvent,
+  watchCache,
+  watchCausalStore,
+  watchReplicatedLog,
+} from '../../storage/metrics/index.ts';

@@ -24,7 +24,3 @@ export type { Span, SpanKind } from './traces/span.ts';
 /** Charts as SVG. Loads the chart module lazily, so that services start without it. */
 export const loadCharts = (): Promise<typeof import('./charts/index.ts')> => import('./charts/index.ts');
 export { exceptionOf } from './fields.ts';
-export type {
-  /** @deprecated Use `ReportValue`. */
-  ReportValue as Tell,
-} from './metrics/meter.ts';

@@ -49,14 +49,8 @@ export type { GrpcConnections } from './grpc/connections.ts';
 export { verdictOf as grpcVerdictOf } from './grpc/verdict.ts';
 export { codingsOf, contentCodings, decodeWhole } from './http/content-coding.ts';
 export { endToEndHeaders } from './http/end-to-end.ts';
-export type {
-  /** @deprecated Use `ResponseHeaders`. */
-  ResponseHeaders as AnswerHeaders,
-} from './http/response.ts';
 export {
   CallResponse,
-  /** @deprecated Use `CallResponse`. */
-  CallResponse as Answer,
   type ResponseHeaders,
 } from './http/response.ts';
 export { overrideResponse } from './http/verdict.ts';

@@ -17,8 +17,6 @@ export { RevokedUsers } from './revoked-users.ts';
 export { SigningKeys, type SigningKeysOptions } from './signing-keys.ts';
 export {
   IdentityTokenCache,
-  /** @deprecated Use `IdentityTokenCache`. */
-  IdentityTokenCache as Passes,
   identityHeader,
 } from './token-cache.ts';
 export { Tokens, type TokensOptions } from './tokens.ts';

@@ -12,8 +12,6 @@ export type {
   AnnouncerEffect,
   AnnouncerEvent,
   RegistrationResponse,
-  /** @deprecated Use `RegistrationResponse`. */
-  RegistrationResponse as AnnounceAnswer,
 } from './core/announcer-events.ts';
 export { LeasesCore } from './core/leases.ts';
 export type {

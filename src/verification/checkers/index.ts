@@ -17,8 +17,6 @@ export type { CounterExample } from './linearizable/counter-example.ts';
 export type {
   Effect,
   KnownOutput,
-  /** @deprecated Use `KnownOutput`. */
-  KnownOutput as Answered,
   Model,
 } from './linearizable/model.ts';
 export { type KeyValueInput, keyValueModel } from './linearizable/models/key-value.ts';
@@ -31,8 +29,6 @@ export {
 export { type TicketOutput, ticketModel } from './linearizable/models/tickets.ts';
 export type {
   Completion,
-  /** @deprecated Use `Completion`. */
-  Completion as Answer,
   TimedOperation,
 } from './linearizable/operation.ts';
 export { checkLog, type LogCheckOptions, type LogVerdict } from './log/check.ts';

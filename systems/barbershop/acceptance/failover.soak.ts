@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { expect, it, onTestFinished } from 'vitest';
+import { PostgresCluster } from '../../../src/storage/database/testing/postgres/index.ts';
 import { ChatInstances } from '../chat/testing/chat-instances.ts';
 
 it('no write is lost or duplicated while the PostgreSQL primary is killed five times', async () => {

@@ -1,8 +1,8 @@
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { mayMount, SmallDisk } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { expect, it, onTestFinished } from 'vitest';
+import { mayMount, SmallDisk } from '../../../src/application/service/testing/index.ts';
 import { accountOf, password, shopSettings, tokenIn, visitorAt } from '../testing/managed-shop.ts';
 import { printedLinkIn, ServedShop } from '../testing/served-shop.ts';
 import { BrowserUser } from '../testing/visitor.ts';

@@ -1,6 +1,6 @@
 import { ServiceProcess } from 'holdfast/service/testing';
-import { resolveTopology } from 'holdfast/topology';
 import { expect, it, onTestFinished } from 'vitest';
+import { resolveTopology } from '../../../src/operations/topology/index.ts';
 import barbershop from '../system.ts';
 import { singleInstances } from '../testing/barbershop.ts';
 import { openBarbershopFixture, signUpAndSignIn } from '../testing/stage.ts';

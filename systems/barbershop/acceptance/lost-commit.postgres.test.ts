@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { FaultyProxy, PostgresCluster } from 'holdfast/database/testing/postgres';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { FaultyProxy, PostgresCluster } from '../../../src/storage/database/testing/postgres/index.ts';
 import type { SignedInTestUser } from '../authen/testing/instances.ts';
 import { ChatInstances } from '../chat/testing/chat-instances.ts';
 

@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { askPostgres, newPostgres } from 'holdfast/database/testing/postgres';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import { extract } from 'tar';
 import { it, onTestFinished } from 'vitest';
+import { askPostgres } from '../../../src/storage/database/testing/postgres/index.ts';
 import { expectReleasedDataToCarryOn } from './testing/released-data.ts';
 import { expectManagedShopToCarryOn, fixtureOf, managedReleases } from './testing/released-shop.ts';
 

@@ -1,6 +1,6 @@
-import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { simulate } from 'holdfast/simulate';
 import { describe, expect, inject, it } from 'vitest';
+import { postgresUrl } from '../../../src/storage/database/testing/postgres/index.ts';
 import scenario, { ScenarioClient } from '../scenario.ts';
 
 const isFull = inject('isFull');

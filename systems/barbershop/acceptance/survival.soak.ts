@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
-import { seedOf } from 'holdfast/host/acceptance';
 import { Prng } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
+import { seedOf } from '../../../src/foundation/host/acceptance/index.ts';
 import { BarbershopUnderTest, realTimeouts } from '../testing/barbershop.ts';
 import { ConcurrentChatUsers } from '../testing/crowd.ts';
 

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { askPostgres, newPostgres } from 'holdfast/database/testing/postgres';
+import { newPostgres } from 'holdfast/database/testing/postgres';
+import { askPostgres } from '../../../src/storage/database/testing/postgres/index.ts';
 import { schemaVersion3FixtureUrl, upgradeAcceptance } from './testing/upgrade.ts';
 
 upgradeAcceptance('postgres', async (service) => {

@@ -1,5 +1,5 @@
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { PostgresCluster } from '../../../src/storage/database/testing/postgres/index.ts';
 import { AuthenInstances, clusterKey, type SignedInTestUser } from './testing/instances.ts';
 
 let cluster: PostgresCluster;

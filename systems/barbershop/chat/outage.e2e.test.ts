@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import path from 'node:path';
 import { newSqlite } from 'holdfast/database/testing';
-import { spawnNode } from 'holdfast/service/testing';
+import { spawnNode } from '../../../src/application/service/testing/index.ts';
 import { fullDiskAcceptance } from './testing/full-disk-acceptance.ts';
 import { databaseOutageAcceptance } from './testing/outage-acceptance.ts';
 

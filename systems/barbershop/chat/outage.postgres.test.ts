@@ -1,5 +1,6 @@
-import { newPostgres, PostgresCluster } from 'holdfast/database/testing/postgres';
+import { newPostgres } from 'holdfast/database/testing/postgres';
 import pg from 'pg';
+import { PostgresCluster } from '../../../src/storage/database/testing/postgres/index.ts';
 import { fullDiskAcceptance } from './testing/full-disk-acceptance.ts';
 import { databaseOutageAcceptance, type StartDatabaseOutage } from './testing/outage-acceptance.ts';
 

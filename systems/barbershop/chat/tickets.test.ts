@@ -1,6 +1,6 @@
 import { openDatabase } from 'holdfast/database';
-import { steadyHost } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
+import { steadyHost } from '../../../src/application/service/testing/index.ts';
 import { limits } from './limits.ts';
 import { migrations } from './schema.ts';
 import { WebSocketTickets } from './tickets.ts';

@@ -2,15 +2,13 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DatabasePlace } from 'holdfast/database';
+import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service/testing';
+import { must } from 'holdfast/std';
 import {
-  freePort,
   holdfastBin,
-  ServiceProcess,
-  type ServiceResponse,
   TestFolder,
   type TestProcess,
-} from 'holdfast/service/testing';
-import { must } from 'holdfast/std';
+} from '../../../src/application/service/testing/index.ts';
 
 const startMs = 60_000;
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { askPostgres, newPostgres } from 'holdfast/database/testing/postgres';
+import { newPostgres } from 'holdfast/database/testing/postgres';
+import { askPostgres } from '../../../src/storage/database/testing/postgres/index.ts';
 
 /** For `describe.each`: a name, and what creates that database. The shop creates its own SQLite files. */
 export const databases = [

@@ -1,5 +1,5 @@
-import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { afterAll, beforeAll } from 'vitest';
+import { PostgresCluster } from '../../../src/storage/database/testing/postgres/index.ts';
 
 /**
  * Gives the enclosing test file a PostgreSQL server of its own. The shops of several files together would use

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { TestFolder } from 'holdfast/service/testing';
+import { TestFolder } from '../../../src/application/service/testing/index.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 

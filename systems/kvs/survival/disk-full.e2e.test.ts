@@ -1,6 +1,7 @@
 import path from 'node:path';
-import { freePort, mayMount, SmallDisk, until } from 'holdfast/service/testing';
+import { freePort, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
+import { mayMount, SmallDisk } from '../../../src/application/service/testing/index.ts';
 import {
   deleteKey,
   getKeyValue,

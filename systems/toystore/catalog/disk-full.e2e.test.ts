@@ -1,5 +1,6 @@
-import { mayMount, SmallDisk, until } from 'holdfast/service/testing';
+import { until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
+import { mayMount, SmallDisk } from '../../../src/application/service/testing/index.ts';
 import { CatalogProcess } from './testing/catalog-process.ts';
 
 let stop: () => Promise<unknown> = async () => {};

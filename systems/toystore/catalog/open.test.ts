@@ -1,7 +1,8 @@
-import { type JournalEvent, journalLimits } from 'holdfast/journal';
+import type { JournalEvent } from 'holdfast/journal';
 import { createSimulation, type Simulation } from 'holdfast/simulator';
 import { HoldfastError } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
+import { journalLimits } from '../../../src/storage/journal/index.ts';
 import type { Catalog, StockReservationResult } from './catalog.ts';
 import { quantityLeft } from './core/stock.ts';
 import { type CatalogOptions, type OpenedCatalog, openCatalog } from './open.ts';

@@ -1,7 +1,8 @@
 import { InvalidationSource } from 'holdfast/cache';
 import { createSimulation } from 'holdfast/simulator';
-import { createLogger, Meter } from 'holdfast/telemetry';
+import { Meter } from 'holdfast/telemetry';
 import { expect, it } from 'vitest';
+import { createLogger } from '../../../src/foundation/telemetry/index.ts';
 import { CachedProductReader } from './products.ts';
 
 it('drops every toy and the list when the catalog invalidates more toys than it can name', async () => {

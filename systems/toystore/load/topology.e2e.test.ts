@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { TestFolder } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { TestFolder } from '../../../src/application/service/testing/index.ts';
 
 const project = new TestFolder(`
   import { defineConfig } from '${import.meta.resolve('holdfast/topology')}';

@@ -1,5 +1,5 @@
-import { steadyHost } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
+import { steadyHost } from '../../../src/application/service/testing/index.ts';
 import { catalogClient } from './catalog-calls.ts';
 
 // Any definite result would end the order, although the catalog may have taken its stock or still hold it.

@@ -1,15 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import {
-  freePort,
-  type Machine,
-  ServiceProcess,
-  type ServiceResponse,
-  until,
-} from 'holdfast/service/testing';
+import { freePort, ServiceProcess, type ServiceResponse, until } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { extract } from 'tar';
+import type { Machine } from '../../../src/application/service/testing/index.ts';
 import { CatalogProcess } from '../catalog/testing/catalog-process.ts';
 
 export interface ToystoreOptions {

@@ -1,5 +1,5 @@
-import { ExperimentPageClient } from 'holdfast/service/testing';
 import { expect } from 'vitest';
+import { ExperimentPageClient } from '../../../src/application/service/testing/index.ts';
 import { CheckoutCopy } from '../../start/testing/checkout-copy.ts';
 
 const startMaxMs = 600_000;

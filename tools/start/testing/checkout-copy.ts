@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { nodeOutput, TestProcess } from 'holdfast/service/testing';
+import { nodeOutput, TestProcess } from '../../../src/application/service/testing/index.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const copied = ['src', 'systems', 'tools/build', 'tools/start', 'package.json', 'package-lock.json'];

@@ -28,20 +28,19 @@ describe('entry', () => {
     expect(findings).toEqual([expect.stringContaining('bench/b.ts:1 entry:')]);
   });
 
-  it('requires the package name outside src, and relative paths inside', () => {
+  it('requires the package name in a system, and relative paths inside', () => {
     const files = {
       'package.json': testPackageJson('foundation/std'),
       'systems/echo/a.ts': "import { a } from '../../src/foundation/std/index.ts';",
+      'systems/echo/a.test.ts': "import { a } from '../../src/foundation/std/index.ts';",
       'bench/b.ts': "import { b } from '../src/network/calls/index.ts';",
       'simulations/c.ts': "import { c } from 'holdfast/std';",
       'src/network/calls/d.ts': "import { d } from 'holdfast/std';",
     };
     expect(lintFindingsForFiles(importViaIndexRule, files).sort()).toEqual([
-      'bench/b.ts:1 entry: From out here the platform is imported by its name, ' +
-        'once package.json exports src/network/calls/index.ts.',
       'src/network/calls/d.ts:1 entry: ' +
         'Inside src the path of src/foundation/std/index.ts is used, not "holdfast/std".',
-      'systems/echo/a.ts:1 entry: From out here the platform is imported as "holdfast/std".',
+      'systems/echo/a.ts:1 entry: Users copy this file: import the platform by its package name.',
     ]);
   });
 });

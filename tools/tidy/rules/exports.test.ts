@@ -19,7 +19,7 @@ describe('exports', () => {
     };
     expect(lintFindingsForFiles(packageExportsRule, files)).toEqual([
       'package.json:4 exports: "./a" leads to src/a/index.ts, which is not there.',
-      'package.json:5 exports: "./b" leads to src/foundation/std/heap.ts, which is not an index.ts.',
+      'package.json:5 exports: "./b" leads to src/foundation/std/heap.ts, which is no index.ts or public.ts.',
       'package.json:8 exports: "holdfast" leads to src/cli/bin.mjs, which is not there.',
     ]);
   });

@@ -1,7 +1,7 @@
 import type { LintRule } from '../finding.ts';
 import { lineNumberAtOffset } from '../walk.ts';
 
-/** Every export of package.json exists and is an index file. */
+/** Every export of package.json exists and is a folder's `index.ts` or `public.ts`. */
 export const packageExportsRule: LintRule = {
   name: 'exports',
   *check(tree) {
@@ -17,8 +17,8 @@ export const packageExportsRule: LintRule = {
       const file = target.replace(/^\.\//, '');
       if (!tree.has(file)) {
         yield { ...at(target), sentence: `"${name}" leads to ${file}, which is not there.` };
-      } else if (name in exports && file !== 'package.json' && !file.endsWith('/index.ts')) {
-        yield { ...at(target), sentence: `"${name}" leads to ${file}, which is not an index.ts.` };
+      } else if (name in exports && file !== 'package.json' && !/\/(index|public)\.ts$/.test(file)) {
+        yield { ...at(target), sentence: `"${name}" leads to ${file}, which is no index.ts or public.ts.` };
       }
     }
   },

@@ -14,6 +14,8 @@ const impure = new Set([
   ...['globalThis', 'require', 'WeakRef', 'FinalizationRegistry'],
 ]);
 
+const stdEntries = ['src/foundation/std/index.ts', 'src/foundation/std/public.ts'];
+
 /**
  * Protocol cores (state machines), `foundation/std`, and the modules that a core imports from its own folder
  * must be deterministic.
@@ -83,7 +85,7 @@ function impureImports(source: ParsedSourceFile): { line: number; what: string }
 
 function isAllowed(source: ParsedSourceFile, site: ImportSite): boolean {
   if (site.target.kind !== 'file') return false;
-  return isOwn(source, site) || site.target.path === 'src/foundation/std/index.ts';
+  return isOwn(source, site) || stdEntries.includes(site.target.path);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { limits } from 'holdfast/calls';
+import { limits } from '../../../../src/network/calls/index.ts';
 import type { InvariantViolations } from '../rules.ts';
 import {
   endpointInstanceId,

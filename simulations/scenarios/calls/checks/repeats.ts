@@ -1,4 +1,4 @@
-import { limits, type Outcome } from 'holdfast/calls';
+import { limits, type Outcome } from '../../../../src/network/calls/index.ts';
 import type { InvariantViolations } from '../rules.ts';
 import {
   endpointInstanceId,

@@ -11,27 +11,11 @@ export {
   TestProcess,
 } from '../../../foundation/host/testing/index.ts';
 export { freePort } from '../../../foundation/ports/index.ts';
-export type {
-  ServiceResponse,
-  /** @deprecated Use `ServiceResponse`. */
-  ServiceResponse as Told,
-} from './ask.ts';
+export type { ServiceResponse } from './ask.ts';
 export { ExperimentPageClient } from './experiment-page.ts';
 export type { Machine } from './netns.ts';
-export type {
-  /** @deprecated Use `ExportedLog`. */
-  ExportedLog as ToldLog,
-  /** @deprecated Use `ExportedPoint`. */
-  ExportedPoint as ToldPoint,
-  /** @deprecated Use `ExportedSpan`. */
-  ExportedSpan as ToldSpan,
-} from './otlp-sink.ts';
 export { type ExportedLog, type ExportedPoint, type ExportedSpan, OtlpSink } from './otlp-sink.ts';
 export { ServiceProcess, type ServiceProcessOptions } from './process.ts';
-export type {
-  /** @deprecated Use `RawResponse`. */
-  RawResponse as RawAnswer,
-} from './raw-connection.ts';
 export { RawConnection, type RawResponse } from './raw-connection.ts';
 export { type ServiceUnderTest, startUnderTest } from './service-under-test.ts';
 export { mayMount, SmallDisk } from './small-disk.ts';

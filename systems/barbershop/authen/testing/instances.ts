@@ -1,7 +1,7 @@
 import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
-import { createLogger } from 'holdfast/telemetry';
+import { createLogger } from '../../../../src/foundation/telemetry/index.ts';
 import { readAuthenEnvironment } from '../environment.ts';
 import { authenService } from '../service.ts';
 

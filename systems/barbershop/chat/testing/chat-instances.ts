@@ -3,7 +3,7 @@ import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
-import { createLogger } from 'holdfast/telemetry';
+import { createLogger } from '../../../../src/foundation/telemetry/index.ts';
 import { AuthenInstances, clusterKey, type SignedInTestUser } from '../../authen/testing/instances.ts';
 import { RecordingChatClient } from '../../load/chatter.ts';
 import { readChatEnvironment } from '../environment.ts';

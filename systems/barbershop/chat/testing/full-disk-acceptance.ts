@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { TestPlace } from 'holdfast/database/testing';
-import { mayMount, SmallDisk } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
+import { mayMount, SmallDisk } from '../../../../src/application/service/testing/index.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 /**

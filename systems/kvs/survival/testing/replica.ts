@@ -1,7 +1,7 @@
 import path from 'node:path';
-import { type Machine, TestProcess } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { Client } from 'undici';
+import { type Machine, TestProcess } from '../../../../src/application/service/testing/index.ts';
 import { limits } from './limits.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');

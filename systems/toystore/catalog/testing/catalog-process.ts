@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import {
   freePort,
-  type Machine,
   ServiceProcess,
   type ServiceProcessOptions,
   type ServiceResponse,
 } from 'holdfast/service/testing';
+import type { Machine } from '../../../../src/application/service/testing/index.ts';
 
 /** A product's stock movements, as GET /ledger returns them. */
 export interface StockMovements {

@@ -1,7 +1,7 @@
 import { type Database, openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
-import { createLogger } from 'holdfast/telemetry';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { createLogger } from '../../../../../src/foundation/telemetry/index.ts';
 import type { ChatUser } from '../../../user-lookup.ts';
 import { UserChangeRepository } from '../../changed-users.ts';
 import { UserDirectory } from '../../people.ts';

@@ -3,7 +3,7 @@ import { openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
-import { createLogger } from 'holdfast/telemetry';
+import { createLogger } from '../../../../../src/foundation/telemetry/index.ts';
 import { MessageRepository } from '../../messages.ts';
 import { ChatPeerLinks } from '../../peers.ts';
 import { PresenceTracker } from '../../presence.ts';

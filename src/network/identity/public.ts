@@ -1,0 +1,21 @@
+// What users import as `holdfast/identity`.
+export {
+  type Argon2Cost,
+  Credentials,
+  type CredentialsOptions,
+  createSigningKey,
+  Gateways,
+  type Identity,
+  type IdentityContext,
+  identityHeader,
+  KeySet,
+  Passwords,
+  type PublicKeys,
+  type SigningKey,
+  SigningKeys,
+  type SigningKeysOptions,
+  type TokenContent,
+  TokenIssuer,
+  Tokens,
+  type TokensOptions,
+} from './index.ts';

@@ -1,0 +1,2 @@
+// What users import as `holdfast/registry`.
+export { createRegistryClient, type RegistryClient, type RegistryClientOptions } from './index.ts';

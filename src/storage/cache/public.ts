@@ -1,0 +1,21 @@
+// What users import as `holdfast/cache`.
+export {
+  Cache,
+  type CacheEntry,
+  type CacheOptions,
+  type CacheStatistics,
+  DistributedCache,
+  type DistributedCacheOptions,
+  type FeedEvent,
+  InvalidationFeed,
+  type InvalidationFeedOptions,
+  InvalidationSource,
+  type InvalidationSourceOptions,
+  LinkShard,
+  type Load,
+  type Loaded,
+  MemoryShard,
+  type Shard,
+  type SourceEvent,
+  serveShard,
+} from './index.ts';

@@ -1,0 +1,2 @@
+// What users import as `holdfast/database/testing/postgres`.
+export { newPostgres } from './index.ts';

@@ -1,0 +1,22 @@
+// What users import as `holdfast/simulator`.
+export {
+  createSimulation,
+  describeFailure,
+  type FaultKind,
+  type FaultProfile,
+  type Program,
+  type RunFailure,
+  type RunOptions,
+  type RunResult,
+  runScenario,
+  runSeeds,
+  type Scenario,
+  type SeedsOptions,
+  type SeedsResult,
+  type SimulatedHost,
+  Simulation,
+  type SimulationOptions,
+  type Subject,
+  type SwarmOptions,
+  swarm,
+} from './index.ts';
