@@ -280,10 +280,16 @@ describe('the history of another tool', () => {
     expect(await schemaOf(await alone('notes', url, prismaFolder('1_notes')))).toBe('notes');
   });
 
-  it.each([
-    ['schema', (url) => `${url}?schema=b`],
-    ['search_path', (url) => withPath(url, 'b')],
-  ])("is Drizzle's only for the tenant that has its tables, not one that %s selects", async (_, select) => {
+  it("does not start empty beside Drizzle's tables in a schema that the URL lacks", async () => {
+    const url = await newDatabase(`CREATE SCHEMA app; CREATE TABLE app.notes (text TEXT); ${drizzle([1])}`);
+    for (const open of [alone, served])
+      await expect(open('notes', url, drizzleFolder(notes))).rejects.toThrow('add schema=app to use them');
+
+    await alone('notes', `${url}?schema=app`, drizzleFolder(notes));
+    expect(await schemasWith('notes', url)).toEqual(['app']);
+  });
+
+  it("is Drizzle's only for the tenant that has its tables, not one that schema selects", async () => {
     const scripts = [
       'CREATE TABLE drafts ()',
       'ALTER TABLE drafts RENAME TO notes',
@@ -292,8 +298,8 @@ describe('the history of another tool', () => {
     const url = await newDatabase(`CREATE SCHEMA b; ${scripts.join(';')}; ${drizzle([1, 2, 3])}`);
     expect((await alone('notes', url, drizzleFolder(...scripts))).warnings).toEqual([]);
 
-    await alone('notes', select(url), drizzleFolder(...scripts.slice(0, 2)));
-    await alone('notes', select(url), drizzleFolder(...scripts));
+    await alone('notes', `${url}?schema=b`, drizzleFolder(...scripts.slice(0, 2)));
+    await alone('notes', `${url}?schema=b`, drizzleFolder(...scripts));
     expect(await schemasWith('notes', url)).toEqual(['b', 'public']);
     expect(await schemasWith('tags', url)).toEqual(['b', 'public']);
   });

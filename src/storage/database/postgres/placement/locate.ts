@@ -149,8 +149,8 @@ async function checkOtherSchemas(
     if (!(await hasDataIn(query, schema, { service }))) continue;
 
     const place = `${service} has tables in the schema ${schema.name}`;
-    if (!namesSchema && defaultSchema === 'public') {
-      const remedy = `add schema=${schema.name} to use them, or schema=public to start with empty ones`;
+    if (!namesSchema) {
+      const remedy = `add schema=${schema.name} to use them, or schema=${defaultSchema} to start with empty ones`;
       throw refusal(`${place}, which DATABASE_URL does not name: ${remedy}.`);
     }
     warn(`${place}, but DATABASE_URL selects ${defaultSchema}, so it starts with a second, empty set.`);

@@ -14,6 +14,7 @@ import {
   withoutPartsOf,
 } from './catalog-objects.ts';
 import type { PlacementOptions, ServicePlace } from './place.ts';
+import { checkSharing } from './shared-tables.ts';
 import type { ServiceRecord } from './survey.ts';
 
 export interface OwnershipSnapshot {
@@ -77,7 +78,7 @@ export class OwnershipRules {
 
   /** `IF NOT EXISTS` takes over a table without changing the catalog, so only its text shows that. */
   checkAdoptions(sql: string, { objects, record, others }: OwnershipSnapshot): void {
-    const { service, namesSchema, warn } = this.#options;
+    const { service, warn } = this.#options;
     const schema = this.#place.name;
 
     for (const { name, action, isConditional } of tablesNamedIn(sql)) {
@@ -86,12 +87,7 @@ export class OwnershipRules {
       if (!objects.some((object) => object.schema === schema && object.label === label)) continue;
 
       const owners = others.filter((other) => other.objects.includes(label));
-      if (owners.length > 0 && !namesSchema) {
-        throw new Error(
-          `The table ${schema}.${name} belongs to ${namesOf(owners)}. Choose another name, or if ` +
-            `${service} shares it on purpose, add schema=${schema} to DATABASE_URL`,
-        );
-      }
+      if (owners.length > 0) checkSharing({ schema, name, owners: namesOf(owners) }, this.#options);
       this.#declaredTables.add(name);
       warn(`${service} adopts the existing table ${schema}.${name}, which it did not create.`);
     }
@@ -152,21 +148,22 @@ export class OwnershipRules {
     // A table that was adopted by accident would be dropped as if it were the service's own.
     const isAdoptedTable = object.kind === 'table' && this.#declaredTables.has(object.name);
     const isIntended = !isAdoptedTable && removals.some((words) => requiresExistence(words, object));
-    const isDoubtful = owners.length === 0 && (isRecordPartial || isIntended);
+    const isDoubtful = owners.length === 0 && (isRecordPartial || isIntended || namesSchema);
 
     const what = describe(object);
     const isDroppedOnTable = removals.some((words) => dropsOnTable(words, object));
-    if (isDoubtful || isDroppedOnTable || namesSchema || !canUndo) {
+    if (isDoubtful || isDroppedOnTable || !canUndo) {
       warn(`A migration of ${service} drops or renames the ${what}, which is not recorded as its own.`);
       return;
     }
 
     const problem =
       owners.length > 0 ? `belongs to ${namesOf(owners)}` : `was not created by a migration of ${service}`;
+    const urlRemedy = owners.length > 0 ? '' : `, or add schema=${this.#place.name} to DATABASE_URL`;
     throw new Error(
       `The ${what} ${problem}, and this migration would drop or rename it. Choose another name. Or, if ` +
         `that is intended, name it as ${object.schema}.${object.parent?.name ?? object.name} in a ` +
-        `statement that drops it, or add schema=${this.#place.name} to DATABASE_URL`,
+        `statement that drops it${urlRemedy}`,
     );
   }
 

@@ -11,6 +11,7 @@ import { migrationLock } from '../transaction.ts';
 import { tableLabel } from './catalog-objects.ts';
 import { type FoundPlace, locateService, type PlacementRequest } from './locate.ts';
 import { createOwnSchema } from './own-schema.ts';
+import { checkSharing } from './shared-tables.ts';
 import {
   existingTables,
   hasDataIn,
@@ -193,10 +194,15 @@ async function firstClaims(
     return { objects: tables.map(tableLabel), state: 'inherited' };
   }
 
-  const names = tablesNamedBy(migrations).map(({ name }) => name);
-  await warnOfSharedTables(query, shared, names, request);
+  const named = tablesNamedBy(migrations);
+  const adopted = named.filter(({ action, isConditional }) => action === 'create' && isConditional);
+  for (const other of await recordsIn(query, shared)) {
+    for (const { name } of adopted.filter(({ name }) => other.objects.includes(tableLabel(name))))
+      checkSharing({ schema: defaultSchema, name, owners: other.service }, request);
+  }
 
   // A new service reserves its free names, so that one that starts beside it finds them taken.
+  const names = named.map(({ name }) => name);
   const existing = await existingTables(query, defaultSchema, names);
   const continued = await continuedTables(query, migrations);
   const claimed = names.filter((name) => !existing.includes(name) || continued.includes(name));
@@ -225,6 +231,8 @@ async function getsOwnSchema(
 ): Promise<boolean> {
   const { service, defaultSchema, namesSchema, prefersOwnSchema, mayCreateSchema, warn } = request;
   if (namesSchema) return false;
+
+  await checkContinuedTables(query, request);
 
   const othersHaveSchemas = defaultSchema === 'public' && schemas.some(({ isOwn }) => isOwn);
   // Instances that start together must agree, even if a neighbour gets a schema between them.
@@ -294,6 +302,27 @@ async function takenNames(
     warn(`${service} adopts the existing table ${defaultSchema}.${name}, which it did not create.`);
     return [];
   });
+}
+
+/** Drizzle's history does not say which schema it has migrated, so the tables are looked up. */
+async function checkContinuedTables(query: Query, { service, migrations = [] }: Request): Promise<void> {
+  const tables = await continuedTables(query, migrations);
+  if (tables.length === 0) return;
+
+  const found = await query<{ schema: string; visible: boolean }>(
+    `SELECT nspname AS schema, pg_table_is_visible(c.oid) AS visible
+       FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE relkind IN ('r', 'p') AND relname = ANY ($1)`,
+    tables,
+  );
+  const schema = found[0]?.schema;
+  if (schema === undefined || found.some(({ visible }) => visible)) return;
+
+  throw new HoldfastError(
+    'failed_precondition',
+    `Drizzle has created the tables of ${service} in the schema ${schema}, which DATABASE_URL does not ` +
+      `name: add schema=${schema} to use them, or name another schema for a separate set.`,
+  );
 }
 
 /** Returns the tables that Prisma or Drizzle has created from these migrations. */

@@ -28,7 +28,7 @@ describe('services in processes of their own', () => {
     expect(new Set(await Promise.all(both.map(schemaOf))).size).toBe(2);
   });
 
-  it("refuse to take or drop another's table later, unless the URL names the schema", async () => {
+  it("refuse to take or drop another's table later, unless they mean to share it", async () => {
     const url = await newDatabase();
     const build = (tx) => tx.schema.createTable('users').ifNotExists().addColumn('name', 'text').execute();
     await alone('staff', url, [build]);
@@ -40,9 +40,15 @@ describe('services in processes of their own', () => {
       'DROP TABLE IF EXISTS users',
       { up: users, transaction: false },
     ]) {
-      await expect(alone('forum', url, [migration])).rejects.toThrow('public.users belongs to staff');
+      for (const option of ['', '?schema=public']) {
+        const starting = alone('forum', url + option, [migration]);
+        await expect(starting).rejects.toThrow('public.users belongs to staff');
+      }
     }
-    const sharing = await alone('forum', `${url}?schema=public`);
+    await expect(alone('new', `${url}?schema=public`)).rejects.toThrow('-- holdfast: run');
+
+    const sharing = await alone('forum', `${url}?schema=public`, [`-- holdfast: run\n${users}`]);
+    await alone('forum', `${url}?schema=public`, [users]);
     expect(sharing.warnings).toEqual([expect.stringContaining('adopts the existing table public.users')]);
   });
 
@@ -75,6 +81,10 @@ describe('a change of the URL', () => {
     const url = await newDatabase();
     await alone('staff', `${url}?schema=first`);
     await expect(served('staff', url)).rejects.toThrow('add schema=first to use them');
+
+    await askPostgres('CREATE SCHEMA second', url);
+    const byPath = alone('staff', `${url}?options=-csearch_path%3Dsecond`);
+    await expect(byPath).rejects.toThrow('or schema=second to start with empty ones');
 
     const second = await alone('staff', `${url}?schema=second`);
     expect(await schemaOf(second)).toBe('second');
