@@ -150,7 +150,8 @@ async function checkOtherSchemas(
 
     const place = `${service} has tables in the schema ${schema.name}`;
     if (!namesSchema) {
-      const remedy = `add schema=${schema.name} to use them, or schema=${defaultSchema} to start with empty ones`;
+      const alternative = `schema=${defaultSchema} to start with empty ones`;
+      const remedy = `add schema=${schema.name} to use them, or ${alternative}`;
       throw refusal(`${place}, which DATABASE_URL does not name: ${remedy}.`);
     }
     warn(`${place}, but DATABASE_URL selects ${defaultSchema}, so it starts with a second, empty set.`);

@@ -14,8 +14,8 @@ import {
   withoutPartsOf,
 } from './catalog-objects.ts';
 import type { PlacementOptions, ServicePlace } from './place.ts';
-import { checkSharing } from './shared-tables.ts';
 import type { ServiceRecord } from './survey.ts';
+import { checkSharing } from './table-sharing.ts';
 
 export interface OwnershipSnapshot {
   readonly objects: readonly CatalogObject[];

@@ -11,7 +11,6 @@ import { migrationLock } from '../transaction.ts';
 import { tableLabel } from './catalog-objects.ts';
 import { type FoundPlace, locateService, type PlacementRequest } from './locate.ts';
 import { createOwnSchema } from './own-schema.ts';
-import { checkSharing } from './shared-tables.ts';
 import {
   existingTables,
   hasDataIn,
@@ -25,6 +24,7 @@ import {
   surveySchemas,
   versionsIn,
 } from './survey.ts';
+import { checkSharing } from './table-sharing.ts';
 
 export interface PlacementOptions
   extends Omit<PlacementRequest, 'defaultSchema' | 'isUserSchema'>,
