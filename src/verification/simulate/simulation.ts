@@ -2,7 +2,6 @@ import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { virtualizeNode } from '../virtual-node/index.ts';
 import { callSourceOf } from './calls/call-source.ts';
-import { currentFindingId, currentOperationName, renamedAcceptedIds } from './calls/former-ids.ts';
 import {
   backgroundWorkInvariant,
   generatedWorkload,
@@ -45,15 +44,6 @@ import { faultKinds, SimulationRunContext } from './world/world.ts';
 
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
 export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatformForSimulation);
-
-/** `--only` and `--replay` may name an operation as an earlier release did. */
-const currentAimOf = (
-  { only, replay }: ExplorationRunOptions,
-  source: SimulatedCallSource | undefined,
-): Pick<StateExplorerOptions, 'only' | 'until'> => ({
-  only: only && currentOperationName(only, source?.renames),
-  until: replay && currentFindingId(replay, source?.renames),
-});
 
 /** Explores one scenario on one system, and runs it with random seeds. Node must be virtualized meanwhile. */
 export class Simulation {
@@ -173,14 +163,12 @@ export class Simulation {
     if (replay === undefined && !(explore ?? invariant === undefined)) return undefined;
 
     const source = invariant ? undefined : (this.#source ?? (await this.#record(seed)));
-    const renamedIds = renamedAcceptedIds(Object.keys(accept), source?.renames);
-    const renamed = Object.fromEntries([...renamedIds].map(([id, entry]) => [id, accept[entry] ?? '']));
     const judging = {
-      accept: { ...accept, ...renamed },
+      accept: { ...accept },
       operations: source?.operations.map(({ name }) => name) ?? [],
       toleratesServerErrors: source?.toleratesServerErrors === true,
     };
-    const options = { seed, faults, ignore, isOutOfTime, ...currentAimOf(order, source) };
+    const options = { seed, faults, ignore, isOutOfTime, only, until: replay };
     const announce = failureAnnouncer((line, rank) => onFailure?.(this.#redact(line), rank));
     const listeners: Pick<StateExplorerOptions, 'onActivity' | 'onFinding'> = {
       onActivity: (activity, trials) => onActivity?.(this.#redact(activity), trials),
@@ -223,7 +211,6 @@ export class Simulation {
       {
         ...judging,
         ...options,
-        renamedIds,
         sqlSystem: this.#servers.hasPostgres ? 'postgresql' : 'sqlite',
         allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,
         folder: this.#settings.reportFolder,

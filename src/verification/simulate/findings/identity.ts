@@ -14,7 +14,7 @@ export interface FindingIdentity {
 }
 
 /** Keeps the characters that need no quoting in a shell. */
-export const idEndingOf = (place: string): string => place.replace(/[^\p{L}\p{N}_.]+/gu, '-');
+const idEndingOf = (place: string): string => place.replace(/[^\p{L}\p{N}_.]+/gu, '-');
 
 /** `circumstance` ends the id of a finding that shows in no row. */
 export function findingIdentityOf(

@@ -25,8 +25,6 @@ interface Publishing extends SeverityPolicy {
   /** The one operation that was disturbed. */
   readonly only: string | undefined;
   readonly faults: readonly FaultKind[];
-  /** The ids in `accept` that stand for an entry with an operation's former name, each with that entry. */
-  readonly renamedIds: ReadonlyMap<string, string>;
   readonly allowOnlyErrors: boolean;
   readonly sqlSystem: SqlSystem;
   readonly folder: string;
@@ -73,13 +71,10 @@ export function writeExplorationReports(raw: RawExplorationResult, publishing: P
 
   // An entry whose harm was exceeded has been found too.
   const met = findings.flatMap((each) => matchingIdsOf(Object.keys(accept), each, publishing.operations));
-  const used = new Set([
-    ...met.map((id) => publishing.renamedIds.get(id) ?? id),
-    ...findings.flatMap(({ acceptedBy = [] }) => acceptedBy),
-  ]);
+  const used = new Set([...met, ...findings.flatMap(({ acceptedBy = [] }) => acceptedBy)]);
   const unused =
     raw.isComplete && (until ?? only) === undefined
-      ? Object.keys(accept).filter((id) => !used.has(id) && !publishing.renamedIds.has(id))
+      ? Object.keys(accept).filter((id) => !used.has(id))
       : [];
   const notes = [
     ...raw.notes.map((note) => redact(note)),
@@ -110,7 +105,6 @@ function publish(
     ({ type, from, text }) => type === 'note' && from !== 'client' && text !== 'restarts',
   );
   const entries = acceptingEntriesOf(accept, evidence, publishing.operations);
-  const acceptedBy = entries.map((id) => publishing.renamedIds.get(id) ?? id);
   const harms = entries.map((id) => acceptedHarmOf(accept[id]));
   const pinnedHarm = harms.includes(undefined) ? undefined : harms[0];
 
@@ -124,8 +118,8 @@ function publish(
     shortId: evidence.shortId,
     check: evidence.check,
     severity: findingSeverityOf(evidence, publishing),
-    ...(acceptedBy.length > 0 && {
-      acceptedBy,
+    ...(entries.length > 0 && {
+      acceptedBy: entries,
       reason: entries.map((entry) => acceptedReasonOf(accept[entry])).join(' '),
     }),
     harmKind: judged?.harmKind,

@@ -155,10 +155,6 @@ export interface SimulatedCallSource {
   readonly recordedAtMs?: number | undefined;
   /** Reports a server error as a warning if it also happens without faults. */
   readonly toleratesServerErrors?: boolean | undefined;
-  /** The names that operations had until an earlier release. */
-  readonly renames?:
-    | readonly { readonly from: string; readonly to: string; readonly until: '0.4.0' | '0.6.0' }[]
-    | undefined;
   /** Warnings about calls that may not have been sent as they were meant. */
   readonly notes?: readonly string[] | undefined;
   /** Hides recorded credentials in a text of a report. */

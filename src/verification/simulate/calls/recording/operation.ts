@@ -5,7 +5,7 @@ import { cookieText, sendRequest } from '../request.ts';
 import type { ProtocolCall } from './exchange.ts';
 import type { RecordedRoute } from './route.ts';
 
-export const operationNameOf = (method: string, pattern: string, label: string | undefined): string =>
+const operationNameOf = (method: string, pattern: string, label: string | undefined): string =>
   [method, pattern, label].filter(Boolean).join(' ');
 
 /** Returns the operation that sends one recorded call, changed only where a call's input differs from it. */

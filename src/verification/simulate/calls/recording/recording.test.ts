@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import { limits } from '../../programs/limits.ts';
 import { harDocumentOf, harEntry } from '../../programs/testing/har.ts';
 import { temporaryProject } from '../../programs/testing/project.ts';
-import { currentOperationName, renamedAcceptedIds } from '../former-ids.ts';
 import { RecordedCallSource } from './recording.ts';
 
 const saved = (content) => join(temporaryProject({ 'a.har': content }), 'a.har');
@@ -179,22 +178,6 @@ it.each(['dark', 'new-menu', '42'])(
     expect(flagNamed(name).operations.at(-1).name).toBe('POST /api/admin/flags/:id/on');
   },
 );
-
-it('still knows the ids and the name in which 0.6.0 had a supplied segment', () => {
-  const { renames } = flagNamed('dark');
-  const ids = [
-    'race:POST-/api/admin/flags/dark/on-flags:flags.on',
-    'error:POST-/login:racing-POST-api-admin-flags-dark-on',
-  ];
-
-  expect([...renamedAcceptedIds(ids, renames).keys()]).toEqual([
-    'race:POST-/api/admin/flags/-id/on-flags:flags.on',
-    'error:POST-/login:racing-POST-api-admin-flags-id-on',
-  ]);
-  expect(currentOperationName('POST /api/admin/flags/dark/on', renames)).toBe(
-    'POST /api/admin/flags/:id/on',
-  );
-});
 
 it('keeps two actions apart although an earlier request has mentioned both', () => {
   const { operations } = read(

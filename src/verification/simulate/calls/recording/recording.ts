@@ -14,7 +14,7 @@ import { ValueCarrier } from './carrier.ts';
 import type { ProtocolCall, RecordedHttpExchange } from './exchange.ts';
 import { readHar } from './har.ts';
 import { RecordedResponseValueIndex } from './links.ts';
-import { operationNameOf, recordedOperationOf } from './operation.ts';
+import { recordedOperationOf } from './operation.ts';
 import { protocolCallsOf } from './protocols/calls.ts';
 import { type RecordedRoute, routeOf } from './route.ts';
 import { createRedactor } from './secrets.ts';
@@ -65,19 +65,6 @@ export class RecordedCallSource implements SimulatedCallSource {
 
   get operations(): CallableOperation[] {
     return [...new Map(this.#requests.map(({ operation }) => [operation.name, operation])).values()];
-  }
-
-  get renames(): SimulatedCallSource['renames'] {
-    return this.#requests
-      .flatMap(({ request: { method }, route, label, operation: { name: to } }) => [
-        { from: `${method} ${route.formerPatterns['0.4.0']}`, to, until: '0.4.0' as const },
-        {
-          from: operationNameOf(method, route.formerPatterns['0.6.0'], label),
-          to,
-          until: '0.6.0' as const,
-        },
-      ])
-      .filter(({ from, to }) => from !== to);
   }
 
   get notes(): string[] {

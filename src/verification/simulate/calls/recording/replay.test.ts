@@ -7,7 +7,6 @@ import { harDocumentOf, harEntry } from '../../programs/testing/har.ts';
 import { temporaryProject } from '../../programs/testing/project.ts';
 import { replyOutcomeOf } from '../../run/call.ts';
 import { ReplayIdTranslator } from '../aliases.ts';
-import { renamedAcceptedIds } from '../former-ids.ts';
 import { RecordedCallSource } from './recording.ts';
 
 const read = (...entries) =>
@@ -130,7 +129,7 @@ it.each([
   expect(notes).toEqual([expect.stringContaining(note)]);
 });
 
-it('tells GraphQL operations and their refusals apart, and keeps their former ids', () => {
+it('tells GraphQL operations and their refusals apart', () => {
   const entry = (body, reply) => harEntry('POST /api', { body, reply });
   const recording = read(
     entry({ query: 'mutation A { a } query B { b }', operationName: 'B' }),
@@ -149,9 +148,6 @@ it('tells GraphQL operations and their refusals apart, and keeps their former id
     'POST /api: ok',
   ]);
   expect(recording.operations[0].method).toBe('GET');
-
-  const renamed = renamedAcceptedIds(['race:POST-/api-cards'], recording.renames);
-  expect(renamed.get('race:POST-/api-pay-cards')).toBe('race:POST-/api-cards');
 });
 
 const conflict = '{"error":{"message":"No","data":{"code":"CONFLICT","httpStatus":409}}}';

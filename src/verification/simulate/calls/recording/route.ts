@@ -2,8 +2,8 @@ import { unescape as unescapeUri } from 'node:querystring';
 import { nameEndsWith } from '../../primitives/names.ts';
 import { fieldNamesInJsonPath } from '../../primitives/values.ts';
 import { limits } from '../../programs/limits.ts';
+import type { ProtocolCall } from './exchange.ts';
 import { looksRandom, type RecordedResponseValueIndex } from './links.ts';
-import type { RecordedProtocolCall } from './protocols/calls.ts';
 
 export interface PathSegment {
   /** The segment as it was sent. */
@@ -21,8 +21,6 @@ export interface RecordedRoute {
   readonly segments: readonly PathSegment[];
   /** Such as `/orders/:id`. */
   readonly pattern: string;
-  /** 0.4.0 split no batch and found no id in a text. 0.6.0 kept the segments that a request had supplied. */
-  readonly formerPatterns: Readonly<Record<'0.4.0' | '0.6.0', string>>;
 }
 
 type IdTest = (value: string, name: string, previous: PathSegment | undefined) => boolean;
@@ -32,7 +30,7 @@ const mountPoint = /^(|api|v\d+)$/;
 
 /** Splits the path of call number `index` into a route and the ids in it. */
 export function routeOf(
-  call: RecordedProtocolCall,
+  call: ProtocolCall,
   index: number,
   links: RecordedResponseValueIndex,
   redact: (text: string) => string,
@@ -55,18 +53,10 @@ export function routeOf(
     segment === undefined || mountPoint.test(segment.text) || isIssuedId(segment.value, segment.name);
   const isId: IdTest = (value, name, previous) =>
     isIssuedId(value, name) || (!precedesName(previous) && links.wasSuppliedBefore(index, value));
-  const redactedPatternOf = (all: readonly PathSegment[]): string =>
-    patternOf(all.map((segment) => withoutSecret(segment, redact)));
 
   const segments = segmentsOf(call.request.path, isId, call.endsInName);
-  return {
-    segments,
-    pattern: redactedPatternOf(segments),
-    formerPatterns: {
-      '0.4.0': patternOf(segmentsOf(call.recordedPath, isPlainId)),
-      '0.6.0': redactedPatternOf(segmentsOf(call.request.path, isIssuedId, call.endsInName)),
-    },
-  };
+  const shown = segments.map((segment) => withoutSecret(segment, redact));
+  return { segments, pattern: patternOf(shown) };
 }
 
 /** A webhook's path may hold a key, and the pattern becomes part of ids and file names. */

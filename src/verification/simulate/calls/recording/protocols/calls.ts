@@ -4,13 +4,8 @@ import { readGraphql } from './graphql.ts';
 import { readServerAction } from './server-actions.ts';
 import { readTrpc } from './trpc.ts';
 
-export interface RecordedProtocolCall extends ProtocolCall {
-  /** The path of the whole request, which differs for a call from a batch. */
-  readonly recordedPath: string;
-}
-
 /** Returns the calls that recorded requests make, each as its protocol defines an operation. */
-export function protocolCallsOf(exchanges: readonly RecordedHttpExchange[]): RecordedProtocolCall[] {
+export function protocolCallsOf(exchanges: readonly RecordedHttpExchange[]): ProtocolCall[] {
   const calls = exchanges.flatMap((exchange) => {
     const { request, reply } = exchange;
     const plain: ProtocolCall = {
@@ -18,8 +13,7 @@ export function protocolCallsOf(exchanges: readonly RecordedHttpExchange[]): Rec
       reply: withProtocolRefusal(reply),
       interpret: (actual) => actual,
     };
-    const own = readServerAction(exchange) ?? readTrpc(exchange) ?? readGraphql(exchange) ?? [plain];
-    return own.map((call) => ({ ...call, recordedPath: request.path }));
+    return readServerAction(exchange) ?? readTrpc(exchange) ?? readGraphql(exchange) ?? [plain];
   });
 
   return calls.map((call) => {
