@@ -2,6 +2,8 @@ import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ProcessSpec, Topology } from '../topology/index.ts';
 import { deploymentDefaults } from './limits.ts';
 
+const registryRedisVariable = 'HOLDFAST_REGISTRY_REDIS_URL';
+
 /** A service or platform server, as Compose and Kubernetes both see it. */
 export interface DeploymentWorkload {
   readonly name: string;
@@ -87,11 +89,7 @@ function workloadOf(
     hasPeers: uses(spec, 'addresses'),
     volumeGiB,
     postgresVariable: engineVariable('postgres', isStoringGateway, 'DATABASE_URL'),
-    redisVariable: engineVariable(
-      'redis',
-      role === 'registry' && !hasVariable(spec, 'REDIS_URL'),
-      'HOLDFAST_REGISTRY_REDIS_URL',
-    ),
+    redisVariable: engineVariable('redis', role === 'registry', registryRedisVariable),
     readyPath: program?.command === undefined ? '/ready' : program.health,
     env: {
       HOST: '0.0.0.0',
@@ -113,6 +111,10 @@ function problemOf(workload: DeploymentWorkload, onSqlite: readonly string[]): s
   const { instancesMax } = spec.deploy ?? {};
   const count = Math.max(instances.length, instancesMax ?? 1);
   const apart = 'but machines share no files';
+  const hasOnlyRedisUrl = hasVariable(spec, 'REDIS_URL') && !hasVariable(spec, registryRedisVariable);
+  if (spec.role === 'registry' && hasOnlyRedisUrl) {
+    return `The registry does not read REDIS_URL: rename it to ${registryRedisVariable} in the config.`;
+  }
   if (count > 1 && onSqlite.includes(name)) {
     const remedy = "Give it env: { DATABASE_URL: '{postgres}' }, or run one instance.";
     return `${count} instances of ${name} would share a SQLite database, ${apart}. ${remedy}`;

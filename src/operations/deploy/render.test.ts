@@ -97,6 +97,15 @@ it.each([
   expect(() => plan({ orders: { module, ...options } }, onSqlite)).toThrow(message);
 });
 
+it('refuses to deploy a registry that has only REDIS_URL, instead of giving it another Redis', () => {
+  const planWith = (env) =>
+    planDeployment(resolveTopology({ registry: { env }, services: { orders: { module } } }), 'shop');
+  expect(() => planWith({ REDIS_URL: 'redis://mine' })).toThrow(/rename it to HOLDFAST_REGISTRY_REDIS_URL/);
+
+  const { workloads } = planWith({ HOLDFAST_REGISTRY_REDIS_URL: 'redis://mine' });
+  expect(workloads.find(({ name }) => name === 'registry').redisVariable).toBeUndefined();
+});
+
 it('checks for SQLite storage only in services that have no DATABASE_URL', () => {
   const topology = topologyOf({
     plain: { module, instances: 2 },

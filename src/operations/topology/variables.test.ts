@@ -35,3 +35,13 @@ it.each<[string, ProcessSpec['role'], Partial<LaunchSettings>, Record<string, st
   });
   expect(variables.OTEL_EXPORTER_OTLP_ENDPOINT).toBe(expected);
 });
+
+it.each([
+  ['service', 'redis://application'],
+  ['registry', undefined],
+])('a %s inherits the REDIS_URL %s', (role, expected) => {
+  const settings = { registries: [], clusterKey: 'key', dataFolder: '/data' };
+  const environment = { REDIS_URL: 'redis://application' };
+  const spec = { role, service: 'a', instance: 'a-1', env: {} };
+  expect(environmentOf(spec, { ...settings, environment }).REDIS_URL).toBe(expected);
+});

@@ -44,6 +44,8 @@ export function environmentOf(
     ...telemetryVariables(settings),
     // The collector exports no telemetry, because every request that delivers telemetry would produce more.
     ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
+    // An inherited `REDIS_URL` is the application's, and the registry would refuse it.
+    ...(spec.role === 'registry' && { REDIS_URL: undefined }),
     ...spec.env,
     CLUSTER_KEY: currentClusterKey(settings.clusterKey),
     PORT: String(spec.port),

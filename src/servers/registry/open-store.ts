@@ -1,4 +1,5 @@
-import { admitsLabClients, type ServiceContext } from '../../application/service/index.ts';
+import { admitsLabClients, type ServiceContext, type Variables } from '../../application/service/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import {
   EmbeddedStore,
@@ -29,9 +30,6 @@ export interface OpenedRegistryStore {
   readonly enrolments: RegistrationStore | undefined;
 }
 
-/** Earlier releases read `REDIS_URL`, which applications use too. It is still the fallback. */
-const ownVariable = 'HOLDFAST_REGISTRY_REDIS_URL';
-
 /**
  * Opens the configured store: Redis where a variable names one, else this process's memory. Throws
  * `invalid_argument` when a variable is wrong.
@@ -42,23 +40,16 @@ export async function openRegistryStore(
 ): Promise<OpenedRegistryStore> {
   const { host, log, env } = context;
   const observe = (event: StoreEvent) => logStore(event, log);
-  const variable = env.variables[ownVariable]?.trim() ? ownVariable : 'REDIS_URL';
-  const url = env.variables[variable]?.trim() ?? '';
-  if (url === '' || (url === 'none' && variable === ownVariable)) {
+  const url = redisUrlOf(env.variables);
+  if (url === undefined) {
     return { store: new EmbeddedStore({ ...settings, host, observe }), enrolments: undefined };
   }
   const prefix = env.variables.HOLDFAST_REDIS_PREFIX?.trim() ?? '';
-  const configured = redisAddress(url, prefix === '' ? undefined : prefix, variable);
+  const configured = redisAddress(url, prefix === '' ? undefined : prefix);
   // What was registered without the key under `--lab` must get no passwords after it.
   const address = admitsLabClients(env)
     ? { ...configured, prefix: `${configured.prefix}lab:` }
     : configured;
-  if (variable !== ownVariable) {
-    const problem = `The registry keeps its leases in ${address.shown}, because REDIS_URL is set.`;
-    log.warn({
-      error: `${problem} Set ${ownVariable} to that URL, or to none if it is the application's.`,
-    });
-  }
   log.info('leases and registrations are kept in Redis', { redis: address.shown, prefix: address.prefix });
   const store = new RedisStore({ ...settings, host, address, observe });
   // Wait for the list to load before the port opens. The registry still starts if Redis is down, since it may
@@ -69,6 +60,18 @@ export async function openRegistryStore(
     log.warn({ error });
   });
   return { store, enrolments };
+}
+
+function redisUrlOf(variables: Variables): string | undefined {
+  const url = variables.HOLDFAST_REGISTRY_REDIS_URL?.trim();
+  if (url) return url === 'none' ? undefined : url;
+
+  // Registries that were meant to share this Redis would each list only their own instances.
+  if (variables.REDIS_URL?.trim()) {
+    const remedy = "Set HOLDFAST_REGISTRY_REDIS_URL to that URL, or to none if it is the application's.";
+    throw new HoldfastError('invalid_argument', `The registry does not read REDIS_URL. ${remedy}`);
+  }
+  return undefined;
 }
 
 function logStore(event: StoreEvent, log: Logger): void {

@@ -43,7 +43,12 @@ class RegistryProcess {
   }
 
   static async start(port = 0): Promise<RegistryProcess> {
-    const env = { ...process.env, PORT: String(port), REDIS_URL: redisUrl, HOLDFAST_REDIS_PREFIX: prefix };
+    const env = {
+      ...process.env,
+      PORT: String(port),
+      HOLDFAST_REGISTRY_REDIS_URL: redisUrl,
+      HOLDFAST_REDIS_PREFIX: prefix,
+    };
     const started = new TestProcess([main], { env, ipc: true });
     const ready = await started.message(({ state }) => state === 'ready');
     const registry = new RegistryProcess(started, Number(ready.port));

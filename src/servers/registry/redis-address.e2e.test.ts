@@ -3,27 +3,30 @@ import { RegistryUnderTest } from './testing/registry-under-test.ts';
 
 describe("the registry's Redis settings", () => {
   it.each([
-    ['http://secret@127.0.0.1', {}, /^REDIS_URL must be an address such as redis:/],
-    ['redis://user:secret@127.0.0.1:6379/first', {}, /^REDIS_URL must be an address such as redis:/],
-    ['redis://:sec%ret@127.0.0.1', {}, /^REDIS_URL must have %/],
+    ['http://secret@127.0.0.1', {}, /^HOLDFAST_REGISTRY_REDIS_URL must be an address/],
+    ['redis://user:secret@127.0.0.1:6379/first', {}, /^HOLDFAST_REGISTRY_REDIS_URL must be an address/],
+    ['redis://:sec%ret@127.0.0.1', {}, /^HOLDFAST_REGISTRY_REDIS_URL must have %/],
     [
       'redis://127.0.0.1:6379',
       { HOLDFAST_REDIS_PREFIX: 'with space' },
       /^HOLDFAST_REDIS_PREFIX must be printable ASCII/,
     ],
-  ])('rejects an invalid setting without leaking the password: %s', async (REDIS_URL, more, sentence) => {
-    const error = await RegistryUnderTest.start({ variables: { REDIS_URL, ...more } }).catch(
-      (thrown) => thrown,
-    );
+  ])('rejects an invalid setting without leaking the password: %s', async (url, more, sentence) => {
+    const variables = { HOLDFAST_REGISTRY_REDIS_URL: url, ...more };
+    const error = await RegistryUnderTest.start({ variables }).catch((thrown) => thrown);
     expect(error).toMatchObject({ code: 'invalid_argument', message: expect.stringMatching(sentence) });
     expect(error.message).not.toMatch(/sec(%)?ret/);
   });
 
+  it('refuses to start with REDIS_URL alone', async () => {
+    const variables = { REDIS_URL: 'redis://127.0.0.1:1/2' };
+    await expect(RegistryUnderTest.start({ variables })).rejects.toThrow(/Set HOLDFAST_REGISTRY_REDIS_URL/);
+  });
+
   it.each([
-    [undefined, /WARN.*127\.0\.0\.1:1\/2, because REDIS_URL is set.*HOLDFAST_REGISTRY_REDIS_URL/, 503],
     ['redis://127.0.0.1:1/3', /^(?!.*REDIS_URL).*127\.0\.0\.1:1\/3/s, 503],
     ['none', /^(?!.*Redis)/is, 200],
-  ])('prefers its own variable, %s, and warns when it falls back', async (own, logged, status) => {
+  ])('ignores REDIS_URL if its own variable is %s', async (own, logged, status) => {
     const variables = { REDIS_URL: 'redis://127.0.0.1:1/2', HOLDFAST_REGISTRY_REDIS_URL: own };
     const registry = await RegistryUnderTest.start({ variables });
     try {
@@ -36,7 +39,7 @@ describe("the registry's Redis settings", () => {
 
   it('starts with an unreachable Redis, logs a warning and returns 503', async () => {
     const registry = await RegistryUnderTest.start({
-      variables: { REDIS_URL: 'redis://user:secret@127.0.0.1:1/2' },
+      variables: { HOLDFAST_REGISTRY_REDIS_URL: 'redis://user:secret@127.0.0.1:1/2' },
     });
     try {
       const why = /^Redis at 127\.0\.0\.1:1\/2 cannot be used: .*ECONNREFUSED/;

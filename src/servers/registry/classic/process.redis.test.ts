@@ -38,7 +38,11 @@ describe('registry processes on one Redis', { concurrent: true }, () => {
     testWithProcesses(async (stage) => {
       const prefix = uniqueKeyPrefix();
       try {
-        await play(stage, { AUTH: 'lab', REDIS_URL: redisUrl, HOLDFAST_REDIS_PREFIX: prefix });
+        await play(stage, {
+          AUTH: 'lab',
+          HOLDFAST_REGISTRY_REDIS_URL: redisUrl,
+          HOLDFAST_REDIS_PREFIX: prefix,
+        });
       } finally {
         await stage.close();
         await deleteRedisKeysWithPrefix(prefix);

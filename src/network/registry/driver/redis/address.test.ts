@@ -19,7 +19,9 @@ describe('redisAddress', () => {
     'http://host',
     'redis://h:99999',
   ])('rejects the URL %j', (url) =>
-    expect(() => redisAddress(url)).toThrow(/^REDIS_URL must be an address such as redis:/),
+    expect(() => redisAddress(url)).toThrow(
+      /^HOLDFAST_REGISTRY_REDIS_URL must be an address such as redis:/,
+    ),
   );
 
   it.each(['', 'a b', 'é', 'x'.repeat(129)])('rejects the key prefix %j', (prefix) => {

@@ -11,17 +11,12 @@ export interface RedisAddress {
   readonly prefix: string;
 }
 
+const variable = 'HOLDFAST_REGISTRY_REDIS_URL';
+
 export const defaultRedisKeyPrefix = 'holdfast:registry:';
 
-/**
- * Throws `invalid_argument` with one sentence when the URL in `variable` or `HOLDFAST_REDIS_PREFIX` is wrong.
- * @internal
- */
-export function redisAddress(
-  url: string,
-  prefix: string = defaultRedisKeyPrefix,
-  variable = 'REDIS_URL',
-): RedisAddress {
+/** Throws `invalid_argument` with one sentence when the URL or the prefix is wrong. */
+export function redisAddress(url: string, prefix: string = defaultRedisKeyPrefix): RedisAddress {
   const parsed = URL.parse(url);
   const isRedis = parsed?.protocol === 'redis:' || parsed?.protocol === 'rediss:';
   if (parsed === null || !isRedis || parsed.hostname === '' || !/^\/?(\d{1,5})?$/.test(parsed.pathname)) {

@@ -10,7 +10,7 @@ export class SpawnedRegistry extends TestProcess {
   /** Starts the registry on a free port. */
   constructor(env: Record<string, string>) {
     super([main], { env: { PORT: '0', HOLDFAST_REGISTRY: 'none', ...env } });
-    this.#usesRedis = 'REDIS_URL' in env;
+    this.#usesRedis = 'HOLDFAST_REGISTRY_REDIS_URL' in env;
   }
 
   /** Resolves to the address once the registry listens and has reached its Redis, which can be later. */
