@@ -16,16 +16,11 @@ it('an addition is refused beside a dead voter', () => {
 
 it.each([
   ['cannot write', { canWrite: false }],
-  ['runs 0.7.0 on a full disk', { canWrite: undefined, problem: 'The disk is full.' }],
+  ['does not say that it can write', { canWrite: undefined }],
   ['is cut off from the leader', { hasLeader: false }],
   ['has another log', { logId: 'b' }],
 ])('a removal does not count a voter that %s', (_what, fault) => {
   const replicas = [first, { ...second, ...fault }, leader];
   expect(() => removalOf(1, leader, replicas)).toThrow(/no majority .*: 2\./);
   expect(removalOf(2, leader, replicas)).toEqual({ kind: 'remove', id: 2 });
-});
-
-it('a removal counts a healthy voter of 0.7.0', () => {
-  const replicas = [first, { ...second, canWrite: undefined }, leader];
-  expect(removalOf(1, leader, replicas)).toEqual({ kind: 'remove', id: 1 });
 });

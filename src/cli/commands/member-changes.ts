@@ -41,8 +41,6 @@ function voterIdsOf({ members }: ReplicaStatusResponse): number[] {
 }
 
 function canAcknowledge(replica: ReplicaStatusResponse, leader: ReplicaStatusResponse): boolean {
-  // A replica of 0.7.0 reports only its problem.
-  const canWrite = replica.canWrite ?? replica.problem === undefined;
   const hasOtherLog = replica.logId !== undefined && replica.logId !== leader.logId;
-  return canWrite && replica.hasLeader !== false && !hasOtherLog;
+  return replica.canWrite === true && replica.hasLeader !== false && !hasOtherLog;
 }

@@ -113,7 +113,7 @@ export const runTransactionsCommand: CliCommandHandler = async (invocation) => {
     throw commandError(`There is no transaction ${target}.`);
   }
 
-  // Coordinators of 0.4.0 and earlier have no search, so they show no input.
+  // Only the result of a search has the transaction's input.
   const [detailed = first] = action === 'show' ? (await query(searchFor({ id: target }))).found : [];
   if (options.json === true) out.json(detailed);
   else if (action === 'show') show(detailed, invocation);
