@@ -23,4 +23,4 @@ export type { Download } from './server/download.ts';
 export type { AuthenticationRequest, OperationRequest } from './server/exchange.ts';
 export type { Notifications } from './server/notifications.ts';
 export type { Upload } from './server/upload.ts';
-export { type ApiErrorResponse, type OperationSummary, operationsPath, type User } from './wire.ts';
+export type { ApiErrorResponse, OperationSummary, User } from './wire.ts';

@@ -19,4 +19,4 @@ export {
   usesEvents,
 } from './options.ts';
 export { enablePublishing, openEvents, withEvents } from './service.ts';
-export { type ConsumerStatus, type EventsStatus, eventsPath } from './wire.ts';
+export { type EventsStatus, eventsPath } from './wire.ts';

@@ -21,4 +21,4 @@ export {
   usesJobs,
 } from './options.ts';
 export { enableEnqueuing, openJobs, withJobs } from './service.ts';
-export { type JobDetails, type JobsStatus, jobsPath, type QueueStatus } from './wire.ts';
+export { type JobDetails, type JobsStatus, jobsPath } from './wire.ts';

@@ -1,4 +1,4 @@
-export { addresseeHeader, misdirectionError as misdirection } from './addressee.ts';
+export { addresseeHeader } from './addressee.ts';
 export type {
   CallPreferences,
   Calls,
@@ -6,29 +6,23 @@ export type {
   FetchInit,
   RequestOptions,
   ResponsePreferences,
-  TransportOptions,
 } from './caller.ts';
 export { createCalls } from './calls.ts';
 export {
-  attemptHeader,
   CallContext,
-  contextFromHeaders,
   currentContext,
   currentTraceparent,
-  type IncomingHeaders,
   previousAttemptsHeader,
-  readAttempt,
   runInContext,
   type StartTrace,
   timeoutHeader,
 } from './context.ts';
-export type { ChosenBy, PassedOver, Sending } from './core/attempt.ts';
+export type { Sending } from './core/attempt.ts';
 export { Call } from './core/call.ts';
-export type { Outcome, UpstreamEffect, UpstreamEvent, UpstreamReport, Verdict } from './core/events.ts';
-export type { ChoiceState, EndpointState, UpstreamState } from './core/explain.ts';
+export type { Outcome, Verdict } from './core/events.ts';
+export type { EndpointState, UpstreamState } from './core/explain.ts';
 export type { Repeatability } from './core/repeatability.ts';
-export type { CallTerms } from './core/terms.ts';
-export { UpstreamCore } from './core/upstream.ts';
+
 export {
   type Discovery,
   type DiscoveryView,
@@ -42,12 +36,11 @@ export {
   type CallOptions,
   type Upstream,
   UpstreamDriver,
-  type UpstreamOptions,
 } from './driver/upstream.ts';
-export type { AttemptEnded, AttemptResult, CallEnded, CallsEvent, Detail } from './events.ts';
+export type { AttemptEnded, CallEnded, CallsEvent } from './events.ts';
 export type { GrpcConnections } from './grpc/connections.ts';
 export { verdictOf as grpcVerdictOf } from './grpc/verdict.ts';
-export { codingsOf, contentCodings, decodeWhole } from './http/content-coding.ts';
+
 export { endToEndHeaders } from './http/end-to-end.ts';
 export {
   CallResponse,
@@ -59,8 +52,6 @@ export { takesForwarded } from './link/connections.ts';
 export type { Balance, UpstreamPolicy } from './policy.ts';
 export {
   formatTraceparent,
-  NewTrace,
-  newSpanId,
   newTraceId,
   parseTraceparent,
   type TraceContext,

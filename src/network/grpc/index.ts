@@ -5,7 +5,7 @@ export { Health } from './gen/health_pb.js';
 export { ServerReflection } from './gen/reflection_v1_pb.js';
 export { HealthSwitch, healthService } from './health.ts';
 export { reflectionServices } from './reflection.ts';
-export { GrpcServer, type GrpcServerOptions, serverOptions } from './server.ts';
+export { GrpcServer, serverOptions } from './server.ts';
 export type { GrpcEvent, ServerCall } from './server-call.ts';
 export {
   type GrpcCall,
@@ -16,12 +16,7 @@ export {
 } from './service.ts';
 export {
   compressedFrameOf,
-  contentType,
-  errorOf,
-  FrameReader,
   formatTimeout,
   frameOf,
-  parseTimeout,
-  type Status,
   uncut,
 } from './wire.ts';

@@ -5,8 +5,6 @@ export { KeySource } from './key-source.ts';
 export {
   createSigningKey,
   deriveSigningKey,
-  exportSigningKey,
-  importSigningKey,
   KeySet,
   type PublicKeys,
   type SigningKey,
@@ -20,4 +18,4 @@ export {
   identityHeader,
 } from './token-cache.ts';
 export { Tokens, type TokensOptions } from './tokens.ts';
-export { type Identity, rejectedFromMs, TokenVerifier, type VerifierOptions } from './verifier.ts';
+export { type Identity, rejectedFromMs, TokenVerifier } from './verifier.ts';

@@ -6,7 +6,6 @@ import type { Identity } from './verifier.ts';
 /**
  * The header that identifies the user to a service: a short-lived token, signed by a gateway for this service
  * alone.
- * @internal
  */
 export const identityHeader = 'x-holdfast-identity';
 

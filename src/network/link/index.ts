@@ -1,11 +1,10 @@
 export { parseAddress } from './address.ts';
 export type { LinkHost } from './channel.ts';
-export { ChunkReceiver, type ChunkReceiverOptions } from './chunks/receiver.ts';
-export { ChunkSender, type ChunkSenderOptions } from './chunks/sender.ts';
+export { ChunkReceiver } from './chunks/receiver.ts';
+export { ChunkSender } from './chunks/sender.ts';
 export type { LinkEvent } from './events.ts';
 export { type LinkLimits, limits as linkLimits } from './limits.ts';
 export type {
-  DownReason,
   Link,
   LinkListener,
   LinkStream,
@@ -15,6 +14,6 @@ export type {
   StreamHandlers,
 } from './link.ts';
 export { Links, type LinksOptions } from './links.ts';
-export type { RefusalReason } from './refusal.ts';
+
 export { type HandleTraced, MessageTraces } from './traces.ts';
 export { magic as linkMagic } from './wire.ts';

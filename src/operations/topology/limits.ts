@@ -39,7 +39,6 @@ export const reservedServices: readonly string[] = [...Object.keys(defaultPorts)
 /**
  * Names that a system cannot have, because they are commands of `holdfast`. The list never grows, since that
  * would break existing configs. Instead, a system takes precedence over a newer command of the same name.
- * @internal
  */
 export const reservedSystems: readonly string[] = [
   'up',

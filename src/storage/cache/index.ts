@@ -9,7 +9,6 @@ export type { Loaded } from './core/cache-store.ts';
 export type { Changed } from './core/follower.ts';
 export {
   DistributedCache,
-  type DistributedCacheEvent,
   type DistributedCacheOptions,
 } from './distributed/distributed-cache.ts';
 export { LinkShard, serveShard } from './distributed/link-shard.ts';
@@ -18,5 +17,3 @@ export type { Shard } from './distributed/shard.ts';
 export { InvalidationFeed, type InvalidationFeedOptions } from './driver/feed.ts';
 export { InvalidationSource, type InvalidationSourceOptions } from './driver/source.ts';
 export type { CacheEvent, FeedEvent, SourceEvent } from './events.ts';
-export { limits as cacheLimits } from './limits.ts';
-export { type CacheShard, type ShardEvent, ShardedCache } from './sharded-cache.ts';

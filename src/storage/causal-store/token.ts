@@ -23,7 +23,6 @@ export function encodeCausalToken(group: number, ids: readonly RecordId[]): stri
 /**
  * Returns the ids of the records that this shard group must have applied for a token, or `unknown` if the
  * token is invalid or refers to other groups.
- * @internal
  */
 export function decodeToken(text: string, group: number): readonly RecordId[] | 'unknown' {
   if (text === '') return noIds;

@@ -33,5 +33,5 @@ export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.
 export { type DatabasePlace, databasePlace } from './place.ts';
 export { ProcessConnections } from './process-connections.ts';
 export type { StatementTimes } from './statement-times.ts';
-export type { DatabaseStatus, QueryEnded, ServerStatus } from './telemetry.ts';
+export type { DatabaseStatus, QueryEnded } from './telemetry.ts';
 export type { Outbox, Transaction } from './transaction.ts';

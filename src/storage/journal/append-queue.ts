@@ -17,7 +17,7 @@ export interface AppendsOptions {
 /**
  * Connects a protocol's state machine (its core) to the journal. The core relies on its appends, so records
  * that the journal refuses for lack of capacity wait here, in order, and the core is signalled to accept no
- * more work. Records that become durable together are reported together. @internal
+ * more work. Records that become durable together are reported together.
  */
 export class AppendQueue {
   readonly #options: AppendsOptions;

@@ -1,12 +1,8 @@
-export {
-  AppendQueue,
-  type AppendsOptions,
-  type Refusing,
-} from './append-queue.ts';
+export { AppendQueue } from './append-queue.ts';
 export { type Damage, describeDamage } from './damage.ts';
 export { DiskHealth } from './disk-health.ts';
 export { type JournalEvent, makesRoom } from './events.ts';
-export type { Journal, Refusal, SnapshotOutcome } from './journal.ts';
+export type { Journal, SnapshotOutcome } from './journal.ts';
 export { limits as journalLimits } from './limits.ts';
 export {
   type JournalOptions,

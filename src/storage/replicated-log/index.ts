@@ -1,12 +1,10 @@
-export type { Report as LogReport } from './core/events.ts';
 export type { WatchApplied } from './core/raft/applied-state.ts';
 export type { Change, ChangeResult, ReadResult } from './core/raft/effects.ts';
-export type { Member, Seat } from './core/raft/entry.ts';
+export type { Member } from './core/raft/entry.ts';
 export type { Replica } from './core/replica.ts';
 export type { NotedLogState } from './describe-state.ts';
 export { type OpenedLog, openReplicatedLog, type ReplicatedLogOptions } from './driver/open.ts';
 export {
-  type FollowerLag,
   type LogEvent,
   type LogStatus,
   type Proposed,

@@ -1,11 +1,10 @@
 export {
   type CausalVerdict,
-  type CausalViolation,
   checkCausal,
   checkCausalPerKey,
 } from './causal/check.ts';
 export { CausalHistory, type CausalOperation } from './causal/history.ts';
-export type { ViolationKind } from './causal/kind.ts';
+
 export type { Mark } from './causal/recorder.ts';
 export type { CausalSession, FinalState, Outcome } from './causal/session.ts';
 export {
@@ -13,12 +12,8 @@ export {
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
 } from './linearizable/check.ts';
-export type { CounterExample } from './linearizable/counter-example.ts';
-export type {
-  Effect,
-  KnownOutput,
-  Model,
-} from './linearizable/model.ts';
+
+export type { Model } from './linearizable/model.ts';
 export { type KeyValueInput, keyValueModel } from './linearizable/models/key-value.ts';
 export {
   type RegisterInput,
@@ -27,16 +22,11 @@ export {
   registerModel,
 } from './linearizable/models/register.ts';
 export { type TicketOutput, ticketModel } from './linearizable/models/tickets.ts';
-export type {
-  Completion,
-  TimedOperation,
-} from './linearizable/operation.ts';
+export type { TimedOperation } from './linearizable/operation.ts';
 export { checkLog, type LogCheckOptions, type LogVerdict } from './log/check.ts';
 export type { Append, FinalLog, LogEntry, LogHistory, NumberRead } from './log/history.ts';
-export type { LogViolation, LogViolationKind } from './log/violation.ts';
+export type { LogViolation } from './log/violation.ts';
 export {
-  type AppliedRecord,
   type ReplicaState,
   ReplicasChecker,
-  type Tombstone,
 } from './replicas/checker.ts';

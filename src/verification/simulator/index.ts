@@ -1,10 +1,8 @@
-export { epochMs } from './clock.ts';
 export type { DiskImage } from './disk/medium.ts';
-export type { CrashKind, DiskDamage, Program, SimulatedHost } from './host.ts';
+export type { CrashKind, Program, SimulatedHost } from './host.ts';
 export { limits as simulatorLimits } from './limits.ts';
 export type { Partition } from './links.ts';
 export {
-  type ClockProfile,
   calm,
   calmSchedule,
   type DiskProfile,
@@ -15,10 +13,8 @@ export {
 export {
   describeFailure,
   type RunFailure,
-  type RunFigures,
   type RunOptions,
   type RunResult,
-  replayCommand,
   runScenario,
   runSeeds,
   type SeedsOptions,

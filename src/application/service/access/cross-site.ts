@@ -28,7 +28,7 @@ export const refuseCrossSite: onRequestHookHandler = ({ raw }, _reply, done) => 
   done(new HoldfastError('permission_denied', text));
 };
 
-/** @internal `grant` is the header in which the gateway names an origin that is allowed. */
+/** `grant` is the header in which the gateway names an origin that is allowed. */
 export function isCrossSiteWrite({ method, headers }: RequestHead, grant = allowedOriginHeader): boolean {
   if (method === 'GET' || method === 'HEAD' || method === 'OPTIONS') return false;
   const { origin, 'sec-fetch-site': site } = headers;
@@ -61,7 +61,6 @@ export function hasUnapprovedCredentials(request: RequestHead): boolean {
   return isAmbient && !hasPassedPreflight(request) && isCrossSiteWrite(request, cookiesAllowedHeader);
 }
 
-/** @internal */
 export const crossSiteCredentialsError = (): HoldfastError =>
   new HoldfastError(
     'permission_denied',

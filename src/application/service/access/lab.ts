@@ -7,7 +7,6 @@ type LabEnvironment = Pick<ServiceEnvironment, 'variables' | 'host'>;
 
 /**
  * Whether `AUTH=lab` is set, which trusts the identity that older clients claim. It is for loopback only.
- * @internal
  */
 export function isLabMode(env: LabEnvironment): boolean {
   const auth = env.variables.AUTH;
@@ -22,7 +21,6 @@ export function isLabMode(env: LabEnvironment): boolean {
 /**
  * Whether `HOLDFAST_LAB` is set, as by `up --lab`. A service then admits the clients that were written for
  * its original specification, which send no key. It is for loopback only.
- * @internal
  */
 export function admitsLabClients(env: LabEnvironment): boolean {
   const lab = env.variables.HOLDFAST_LAB;
@@ -44,7 +42,6 @@ function requireLoopback(setting: string, { variables, host }: LabEnvironment): 
 
 /**
  * Returns `guard`, unless lab clients are admitted. Then only the pages of other web sites are refused.
- * @internal
  */
 export function guardUnlessLab(env: LabEnvironment, guard: onRequestHookHandler): onRequestHookHandler {
   return admitsLabClients(env) ? refuseCrossSite : guard;

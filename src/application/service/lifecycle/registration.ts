@@ -151,7 +151,7 @@ export class RegistryConnection {
 
 /**
  * Returns the host to register. A wildcard address becomes loopback if all registries are on this machine,
- * and the host name otherwise. @internal
+ * and the host name otherwise.
  */
 export function announcedHost({ host, advertiseHost, registries }: ServiceEnvironment): string {
   if (advertiseHost !== undefined) return advertiseHost;

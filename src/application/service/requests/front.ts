@@ -39,7 +39,7 @@ export type MakeFront = (port: FrontPort) => HttpFront;
 /** Receives a WebSocket upgrade: the request, its socket, and the bytes after the headers. */
 export type AcceptWebSocket = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
-/** @internal The part of Fastify's reply that a direct route may use. */
+/** The part of Fastify's reply that a direct route may use. */
 export interface DirectReply {
   code(status: number): this;
   /** `name` is in lower case. Neither it nor `value` is validated, so they must not come from a client. */
@@ -47,7 +47,7 @@ export interface DirectReply {
   send(body: string): unknown;
 }
 
-/** @internal A route that is served without node:http and Fastify. The app must have the same route. */
+/** A route that is served without node:http and Fastify. The app must have the same route. */
 export interface DirectRoute {
   readonly method: string;
   /** The route's path. Its only parameter must be the last segment, as in `/kvs/:key`. */

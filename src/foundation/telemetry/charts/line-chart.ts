@@ -13,7 +13,7 @@ import {
 
 /**
  * Line charts as SVG: rows of panels, with one panel per varied parameter. Positions on the x axis are evenly
- * spaced, whatever their values. @internal
+ * spaced, whatever their values.
  */
 export interface LineChart extends SvgDescription {
   readonly rows: readonly ChartRow[];
@@ -29,7 +29,6 @@ export interface ChartRow {
   readonly panels: readonly ChartPanel[];
 }
 
-/** @internal */
 export interface ChartPanel {
   /** The title is drawn above the panel. */
   readonly title?: string | undefined;

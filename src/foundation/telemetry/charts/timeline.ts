@@ -14,7 +14,7 @@ import {
 
 /**
  * A chart of measurements over time, with event markers. The y axis is logarithmic, because typical and rare
- * values differ a thousandfold. @internal
+ * values differ a thousandfold.
  */
 export interface Timeline extends SvgDescription {
   /** The label of the y axis, with its unit. */
@@ -27,7 +27,6 @@ export interface Timeline extends SvgDescription {
   readonly sections: readonly TimelineSection[];
 }
 
-/** @internal */
 export interface TimelineSeries {
   readonly name: string;
   /** The points are in time order, and their values are above 0. */

@@ -10,7 +10,6 @@ export const prometheusType = 'text/plain; version=0.0.4; charset=utf-8';
  * Metrics as Prometheus reads them, named as OpenTelemetry's compatibility specification says:
  * `http.server.request.duration` in `s` is `http_server_request_duration_seconds`. The resource attributes
  * are in `target_info`.
- * @internal
  */
 export function prometheusText(metrics: readonly Metric[], resource: Attributes): string {
   const lines = [

@@ -16,7 +16,6 @@ const ofOneHop = new Set([
 /**
  * What an intermediary may pass on, as name and value pairs: all but the headers of one connection and those
  * that `Connection` names (RFC 9110 section 7.6.1). Names are in lower case.
- * @internal
  */
 export function endToEndHeaders(
   headers: ResponseHeaders,

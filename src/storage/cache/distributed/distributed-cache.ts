@@ -9,7 +9,6 @@ import {
   type Observe,
 } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { ShardEvent } from '../sharded-cache.ts';
 import { MemoryShard } from './memory-shard.ts';
 import type { RedisShard } from './redis-shard.ts';
 import type { Shard } from './shard.ts';
@@ -34,7 +33,7 @@ export interface DistributedCacheOptions<Value> {
 
 /** A shard's failure is reported at most once a second. */
 export type DistributedCacheEvent =
-  | ShardEvent
+  | { readonly type: 'shard-failed'; readonly shard: string; readonly error: unknown }
   | { readonly type: 'hit' | 'miss' | 'stored'; readonly key: string };
 
 const cacheOptions: KnownOptions<DistributedCacheOptions<unknown>> = {
