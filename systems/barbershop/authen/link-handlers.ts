@@ -116,8 +116,8 @@ export const linkHandlers = {
       await addLink(tx, { kind: 'email', user_id: user.id, email }, state.nowMs());
     }),
 
-  setLanguage: ({ language }, { database, user }) =>
-    database.updateTable('users').set({ language }).where('id', '=', user.id).execute(),
+  setLanguage: ({ language }, { tx, user }) =>
+    tx.updateTable('users').set({ language }).where('id', '=', user.id).execute(),
 } satisfies Partial<AuthenHandlers>;
 
 /** Asks booking who else could follow a change of this user's address. Call it before a transaction. */

@@ -86,7 +86,12 @@ export const accessOperations = {
     auth: 'required',
     input: z.object({ email: Email, language: Language.optional() }),
   },
-  setLanguage: { http: 'PUT /authen/language', auth: 'required', input: z.object({ language: Language }) },
+  setLanguage: {
+    http: 'PUT /authen/language',
+    idempotencyKey: 'header',
+    auth: 'required',
+    input: z.object({ language: Language }),
+  },
 
   rememberDevice: { http: 'POST /authen/device', auth: 'required' },
   // Declaring the cookie makes the platform refuse this request from any other origin.

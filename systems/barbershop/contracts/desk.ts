@@ -318,6 +318,11 @@ export const deskOperations = {
       to_phone: z.array(PhoneCall).describe('Among the cancelled bookings.'),
     }),
   },
-  unblockCustomer: { http: 'DELETE /desk/customers/:id/block', ...write, input: OfCustomer },
+  unblockCustomer: {
+    http: 'DELETE /desk/customers/:id/block',
+    idempotencyKey: 'header',
+    ...write,
+    input: OfCustomer,
+  },
   eraseGuest: { http: 'DELETE /desk/customers/:id', ...write, input: OfCustomer },
 } as const;

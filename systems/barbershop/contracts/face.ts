@@ -33,6 +33,7 @@ const download = { input: OfVersion, errors: notFoundErrorSpec } as const;
 export const faceOperations = {
   saveFace: {
     http: 'PUT /shop/face',
+    idempotencyKey: 'header',
     auth: 'required',
     input: LegalTexts.extend({
       title: lineOfText(80),
@@ -48,11 +49,11 @@ export const faceOperations = {
   legalTexts: { http: 'GET /shop/legal', output: LegalTexts },
 
   saveLogo: { http: 'PUT /shop/logo', ...upload, upload: logoFile },
-  removeLogo: { http: 'DELETE /shop/logo', auth: 'required' },
+  removeLogo: { http: 'DELETE /shop/logo', idempotencyKey: 'header', auth: 'required' },
   logo: { http: 'GET /shop/logo', ...download, download: logoFile },
 
   saveCover: { http: 'PUT /shop/cover', ...upload, upload: coverFile },
-  removeCover: { http: 'DELETE /shop/cover', auth: 'required' },
+  removeCover: { http: 'DELETE /shop/cover', idempotencyKey: 'header', auth: 'required' },
   cover: { http: 'GET /shop/cover', ...download, download: coverFile },
 
   savePortrait: {
@@ -62,7 +63,12 @@ export const faceOperations = {
     upload: portraitFile,
     errors: notFoundErrorSpec,
   },
-  removePortrait: { http: 'DELETE /barbers/:id/portrait', auth: 'required', input: OfBarber },
+  removePortrait: {
+    http: 'DELETE /barbers/:id/portrait',
+    idempotencyKey: 'header',
+    auth: 'required',
+    input: OfBarber,
+  },
   portrait: {
     http: 'GET /barbers/:id/portrait',
     ...download,

@@ -203,6 +203,7 @@ export const shopOperations = {
   },
   orderServices: {
     http: 'PUT /services/order',
+    idempotencyKey: 'header',
     auth: 'required',
     input: z.object({ ids: z.array(Id).max(1_000).describe('Any other services follow these.') }),
   },
@@ -237,13 +238,14 @@ export const shopOperations = {
   barberMails: { http: 'GET /barbers/:id/mails', auth: 'required', input: OfId, output: MailChoice },
   setBarberMails: {
     http: 'PUT /barbers/:id/mails',
+    idempotencyKey: 'header',
     auth: 'required',
     input: MailChoice.extend(OfId.shape),
   },
 
   feedAddress: { http: 'GET /barbers/:id/feed', auth: 'required', input: OfId, output: Feed },
   renewFeed: { http: 'POST /barbers/:id/feed', auth: 'required', input: OfId, output: Feed },
-  revokeFeed: { http: 'DELETE /barbers/:id/feed', auth: 'required', input: OfId },
+  revokeFeed: { http: 'DELETE /barbers/:id/feed', idempotencyKey: 'header', auth: 'required', input: OfId },
   feed: {
     http: 'GET /calendar.ics',
     input: z.object({ token: LinkToken }),

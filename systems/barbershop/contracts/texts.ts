@@ -37,7 +37,12 @@ const desk = { auth: 'required', errors: notFoundErrorSpec } as const;
 /** The operations of reminders by text message. */
 export const textOperations = {
   texts: { http: 'GET /texts', auth: 'required', output: TextOverview },
-  saveTextLimit: { http: 'PUT /texts/limit', auth: 'required', input: z.object({ daily_max: DailyMax }) },
+  saveTextLimit: {
+    http: 'PUT /texts/limit',
+    idempotencyKey: 'header',
+    auth: 'required',
+    input: z.object({ daily_max: DailyMax }),
+  },
   testText: {
     http: 'POST /shop/test-text',
     auth: 'required',
@@ -57,6 +62,7 @@ export const textOperations = {
   customerTexts: { http: 'GET /desk/customers/:id/texts', ...desk, input: OfCustomer, output: TextChoice },
   setCustomerTexts: {
     http: 'PUT /desk/customers/:id/texts',
+    idempotencyKey: 'header',
     ...desk,
     input: OfCustomer.extend({ is_on: z.boolean() }),
   },

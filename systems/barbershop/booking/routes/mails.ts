@@ -13,7 +13,5 @@ export const mailHandlers = {
   dismissMail: ({ id }, context) => outboxOf(context).dismiss(id),
 
   barberMails: async ({ id }, { database }) => ({ is_on: await wantsMails(database, id) }),
-  async setBarberMails({ id, is_on: isOn }, { database }) {
-    await setWantsMails(database, id, isOn);
-  },
+  setBarberMails: ({ id, is_on: isOn }, { tx }) => setWantsMails(tx, id, isOn),
 } satisfies Partial<BookingHandlers>;

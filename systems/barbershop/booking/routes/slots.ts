@@ -31,6 +31,7 @@ import { bookableHours, storeHours } from '../store/hours.ts';
 export const slotHandlers = {
   // Existing appointments keep their time and price.
   async setHours(hours, { tx, guard, user, host }) {
+    await guard.wait([userLockKey(user.id)]);
     await guard.check(tx, [userLockKey(user.id)]);
     if (await isUserErased(tx, user.id)) throw invalidCredentialsError();
 

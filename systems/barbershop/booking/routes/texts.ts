@@ -13,7 +13,7 @@ const overview = () => import('../texts/overview.ts');
 /** Reminders by text message. */
 export const textHandlers: HandlersOf<typeof textOperations> = {
   texts: async (_, context) => (await overview()).readTextOverview(context),
-  saveTextLimit: ({ daily_max: dailyMax }, { database }) => storeDailyTextsMax(database, dailyMax),
+  saveTextLimit: ({ daily_max: dailyMax }, { tx }) => storeDailyTextsMax(tx, dailyMax),
   testText: async ({ phone }, context) =>
     sendingOutcomeOf(await (await overview()).sendTestText(phone, context)),
 
@@ -33,10 +33,12 @@ export const textHandlers: HandlersOf<typeof textOperations> = {
   },
 
   async setCustomerTexts({ id, is_on: isOn }, context) {
+    const { guard, tx } = context;
     const access = await DeskAccess.of(context);
-    await context.guard.write([userLockKey(id)], async (tx) => {
-      await access.requireCustomer(tx, id);
-      await setWantsTexts(tx, id, isOn);
-    });
+    await guard.wait([userLockKey(id)]);
+    await guard.check(tx, [userLockKey(id)]);
+
+    await access.requireCustomer(tx, id);
+    await setWantsTexts(tx, id, isOn);
   },
 };

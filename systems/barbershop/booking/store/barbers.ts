@@ -51,7 +51,11 @@ export async function wantsMails(from: BookingDatabaseReader, employeeId: number
   return muted.length === 0;
 }
 
-export async function setWantsMails(database: BookingDatabase, id: number, isOn: boolean): Promise<void> {
+export async function setWantsMails(
+  database: Pick<BookingDatabase, 'deleteFrom' | 'insertInto'>,
+  id: number,
+  isOn: boolean,
+): Promise<void> {
   if (isOn) await database.deleteFrom('muted_barbers').where('employee_id', '=', id).execute();
   else
     await database

@@ -54,7 +54,7 @@ export const readLetterhead = async (from: BookingDatabaseReader): Promise<Mail[
 });
 
 export async function updateFace(
-  database: BookingDatabase,
+  database: Pick<BookingDatabase, 'updateTable'>,
   values: Partial<Selectable<BookingTables['shop_face']>>,
 ): Promise<void> {
   await database.updateTable('shop_face').set(values).execute();

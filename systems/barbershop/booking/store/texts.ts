@@ -92,7 +92,10 @@ export async function readDailyTextsMax(from: BookingDatabaseReader): Promise<nu
   return row?.daily_max ?? limits.textsPerDayDefault;
 }
 
-export async function storeDailyTextsMax(database: BookingDatabase, dailyMax: number): Promise<void> {
+export async function storeDailyTextsMax(
+  database: Pick<BookingDatabase, 'insertInto'>,
+  dailyMax: number,
+): Promise<void> {
   await database
     .insertInto('text_settings')
     .values({ id: 1, daily_max: dailyMax })

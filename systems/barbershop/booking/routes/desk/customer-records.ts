@@ -68,7 +68,11 @@ export const customerRecordHandlers = {
     };
   },
 
-  unblockCustomer: ({ id }, { guard }) => guard.write([userLockKey(id)], (tx) => unblockCustomer(tx, id)),
+  async unblockCustomer({ id }, { guard, tx }) {
+    await guard.wait([userLockKey(id)]);
+    await guard.check(tx, [userLockKey(id)]);
+    await unblockCustomer(tx, id);
+  },
 
   eraseGuest: ({ id }, context) =>
     context.guard.write([], async (tx) => {

@@ -32,7 +32,7 @@ export const feedHandlers = {
     return { url: feedUrlOf(config, token) };
   },
 
-  revokeFeed: ({ id }, { database }) => deleteFeed(database, id),
+  revokeFeed: ({ id }, { tx }) => deleteFeed(tx, id),
 
   async feed({ token }, context) {
     const { database, response } = context;

@@ -15,8 +15,8 @@ import {
 import { readLegalTexts, readLogo, updateFace } from '../../store/shop.ts';
 
 export const faceHandlers = {
-  saveFace: ({ colour, about, ...texts }, { database }) =>
-    updateFace(database, {
+  saveFace: ({ colour, about, ...texts }, { tx }) =>
+    updateFace(tx, {
       ...texts,
       ...(about !== undefined && { about }),
       colour: JSON.stringify(colour && shadesOf(colour)),
@@ -29,7 +29,7 @@ export const faceHandlers = {
     await updateFace(database, { logo: content, logo_version: version });
   },
 
-  removeLogo: (_, { database }) => updateFace(database, { logo: '', logo_version: null }),
+  removeLogo: (_, { tx }) => updateFace(tx, { logo: '', logo_version: null }),
 
   async logo({ version }, { database, response }) {
     const stored = await readLogo(database);
@@ -44,7 +44,7 @@ export const faceHandlers = {
   saveCover: async (_, { database, file }) =>
     storePicture(database, coverId, pictureOf(await file.bytes())),
 
-  removeCover: (_, { database }) => deletePicture(database, coverId),
+  removeCover: (_, { tx }) => deletePicture(tx, coverId),
 
   cover: async ({ version }, { database, response }) =>
     download('Cover', await findPicture(database, coverId), version, response),
@@ -60,7 +60,7 @@ export const faceHandlers = {
     });
   },
 
-  removePortrait: ({ id }, { database }) => deletePicture(database, id),
+  removePortrait: ({ id }, { tx }) => deletePicture(tx, id),
 
   portrait: async ({ id, version }, { database, response }) =>
     download('Portrait', await findPicture(database, id), version, response),

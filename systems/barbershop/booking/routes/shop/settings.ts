@@ -59,7 +59,7 @@ export const shopHandlers = {
       return storeService(tx, id, service);
     }),
 
-  orderServices: ({ ids }, { database }) => database.transaction().execute((tx) => orderServices(tx, ids)),
+  orderServices: ({ ids }, { tx }) => orderServices(tx, ids),
 
   removeService: (input, context) => changeShop(context, input, (tx) => deleteService(tx, input.id)),
 
