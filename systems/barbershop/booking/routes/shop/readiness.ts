@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Middleware, MiddlewareContext } from 'holdfast/api';
@@ -41,7 +42,9 @@ export const readinessHandlers = {
   async disk(_, { env, database }) {
     const isGone = database.status().servers.some((server) => server.isGone);
     const dataFolder = env.variables.HOLDFAST_DATA_FOLDER;
-    if (isGone || dataFolder === undefined) return { is_full: false, is_data_gone: isGone };
+    // A service that is started by hand, or simulated, names a data folder that nothing creates.
+    const hasFolder = dataFolder !== undefined && existsSync(dataFolder);
+    if (isGone || !hasFolder) return { is_full: false, is_data_gone: isGone };
 
     const { bavail: freeBlocks, bsize: blockBytes } = await statfs(dataFolder);
     return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin, is_data_gone: false };
