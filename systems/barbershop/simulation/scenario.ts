@@ -68,6 +68,7 @@ export async function playShopDay(
     bookSlots(day),
     workTheDesk(day),
     bookSeries(day),
+    swapVisits(day),
     changeFace(day),
   ]);
   await closeDown(day);
@@ -133,6 +134,7 @@ async function bookAndWaitAsGuests(day: Day): Promise<void> {
   const first = await mailedAccess(world, 'first@example.com', 'Please confirm');
   await unlessRefused(guest.acceptByCode({ request, code: first.code }));
   assert.equal((await guest.holdStatus({ request })).status, 'accepted');
+  assert.equal((await guest.requestedVisit({ request })).id, first.id);
 
   for (const email of ['leaves@example.com', 'waits@example.com']) {
     await unlessRefused(
@@ -155,7 +157,9 @@ async function bookAndWaitAsGuests(day: Day): Promise<void> {
   assert.equal((await guest.ratingMails(offer)).is_on, false);
   await guest.rememberGuest(offer);
   await guest.regular();
-  await unlessRefused(guest.reserveAsRegular(requestFor(day, at(tuesday, '18:00'))));
+  const again = requestFor(day, at(tuesday, '18:00'));
+  await unlessRefused(guest.reserveAsRegular(again));
+  await unlessRefused(guest.visitRequestedAsRegular({ request: again }));
   await guest.forgetDevice();
 }
 
@@ -190,6 +194,7 @@ async function bookSlots(day: Day): Promise<void> {
     if (outcome === 'complete') await unlessRefused(customer.rate({ id, stars: 4 }));
   }
   await customer.myVisits();
+  await customer.myRelatives();
 }
 
 async function bookSeries(day: Day): Promise<void> {
@@ -202,6 +207,23 @@ async function bookSeries(day: Day): Promise<void> {
   await barber.seriesDates(series);
   await Promise.all([barber, owner].map((staff) => unlessRefused(staff.bookSeries(series))));
   await unlessRefused(barber.cancelSeries({ id }));
+}
+
+async function swapVisits(day: Day): Promise<void> {
+  const { barber } = day;
+  const enterAt = (time: string) =>
+    barber.enter({ ...requestFor(day, at(wednesday, time)), customer: { name: `Booked for ${time}` } });
+  const early = await enterAt('03:00');
+  const late = await enterAt('05:00');
+
+  const preview = await barber.previewSwap({ id: early.id, other_id: late.id });
+  await unlessRefused(
+    barber.swap({
+      id: early.id,
+      to_starts_at: preview.visit.starts_at,
+      other: { id: late.id, to_starts_at: preview.other.starts_at },
+    }),
+  );
 }
 
 async function changeFace({ owner, employee_id: id, service_ids }: Day): Promise<void> {
