@@ -8,21 +8,19 @@ import { setTimeout } from 'node:timers/promises';
 import { freePort } from 'holdfast/service/testing';
 import { printedLinkIn } from '../../systems/barbershop/testing/served-shop.ts';
 import { setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts';
-import { findBaseline } from '../measure/baseline.ts';
 import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { residentMib } from './memory.ts';
 
 /** V8 returns the memory of the start only after up to 150 s. */
 const idleMs = 180_000;
 
-/** Compares an idle shop's memory with that under the installed checkout in `BASELINE`. */
+/** Measures an idle shop's memory, and that under the installed checkout in `BASELINE`, if there is one. */
 export async function benchIdleBarbershop(): Promise<void> {
-  const baseline = findBaseline();
-  if (baseline === undefined) return;
+  const roots = [path.resolve(import.meta.dirname, '../..'), process.env.BASELINE ?? []].flat();
 
   await using cleanup = new AsyncDisposableStack();
   const shops: ChildProcess[] = [];
-  for (const root of [baseline.root, path.resolve(import.meta.dirname, '../..')]) {
+  for (const root of roots) {
     const data = cleanup.use(mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-idle-'))).path;
     const first = await serve(root, data, cleanup);
     await setUpOwner(first.url, printedLinkIn(first.lines));
@@ -31,14 +29,11 @@ export async function benchIdleBarbershop(): Promise<void> {
   }
 
   await setTimeout(idleMs);
-  const [baselineMib = 0, ownMib = 0] = shops.map((shop) => Math.round(residentMib(shop)));
-  const ratio = ownMib / baselineMib;
-  const figures = [
-    formatFigure('idle memory', `${ownMib} MiB`),
-    formatFigure(`relative to ${baseline.version}`, ratio.toFixed(2)),
-  ];
+  const figures = shops.map((shop, index) =>
+    formatFigure(index === 0 ? 'idle memory' : 'that of BASELINE', `${Math.round(residentMib(shop))} MiB`),
+  );
   const method = [
-    '`BASELINE=<checkout> npm run bench -- barbershop-idle` sets up a shop on SQLite under each checkout.',
+    '`npm run bench -- barbershop-idle` sets up a shop on SQLite.',
     `Memory is the resident size of \`holdfast serve barbershop\`, ${idleMs / 1_000} s after a restart.`,
   ];
   writeBenchmarkReport('barbershop-idle', [

@@ -6,7 +6,10 @@ import type { ThroughputSummaryRow } from './rounds.ts';
 
 const folder = path.resolve(import.meta.dirname, '../results');
 
-/** Prints a result and writes it to bench/results/<name>.md: figures, targets, method, machine. */
+/**
+ * Prints a result and writes it to bench/results/<name>.md: figures, targets, method, machine. A comparison
+ * with a former release is only printed.
+ */
 export function writeBenchmarkReport(
   name: string,
   sections: { title: string; lines: readonly string[] }[],
@@ -14,9 +17,12 @@ export function writeBenchmarkReport(
   const text = [`# ${name}`, ''];
   for (const { title, lines } of sections) text.push(`## ${title}`, '', ...lines, '');
   text.push('## Machine', '', machine(), '');
+  console.log(`\n${text.join('\n')}`);
+  if (process.env.BASELINE !== undefined) return;
+
   mkdirSync(folder, { recursive: true });
   writeFileSync(path.join(folder, `${name}.md`), text.join('\n'));
-  console.log(`\n${text.join('\n')}\nWritten to bench/results/${name}.md`);
+  console.log(`Written to bench/results/${name}.md`);
 }
 
 export function formatThroughputTable(rows: readonly ThroughputSummaryRow[], reference: string): string[] {

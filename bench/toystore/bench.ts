@@ -9,12 +9,11 @@ import { measureToystoreOrderLoad } from './orders.ts';
 import { measureProductReadThroughput } from './products.ts';
 import { failoverChart, writeToystoreReport } from './results.ts';
 import { startToystore } from './store.ts';
-import { profileBusiestProcess } from './where.ts';
 
 const picture = path.resolve(import.meta.dirname, '../results/toystore-failover.svg');
 
 /**
- * Measures the toy store end to end: order throughput with a CPU profile, product lookups compared with
+ * Measures the toy store end to end: order throughput, product lookups compared with
  * Fastify, and failover.
  */
 export async function benchToystore(): Promise<void> {
@@ -24,11 +23,10 @@ export async function benchToystore(): Promise<void> {
     orders: await measureToystoreOrderLoad(store),
     products: await measureProductReadThroughput(store),
   }));
-  const busiest = await profileBusiestProcess(folder);
   const failoverMs = await withStore(folder, measureFailover);
   const { drawLineChart } = await loadCharts();
   writeFileSync(picture, drawLineChart(failoverChart(failoverMs)));
-  writeToystoreReport({ orders, products, busiest, failoverMs, folder });
+  writeToystoreReport({ orders, products, failoverMs, folder });
 }
 
 async function withStore<Result>(

@@ -5,39 +5,19 @@ import type { ThroughputSummaryRow } from '../measure/rounds.ts';
 import type { OrderLoadTestResult } from './orders.ts';
 import { productReadCandidateNames } from './products.ts';
 import * as settings from './settings.ts';
-import type { BusiestProcessProfile } from './where.ts';
-
-const functionsShown = 15;
-const partsShown = 10;
 
 export interface ToystoreBenchResults {
   readonly orders: readonly OrderLoadTestResult[];
   readonly products: readonly ThroughputSummaryRow[];
-  readonly busiest: BusiestProcessProfile;
   /** Failover times in ascending order. */
   readonly failoverMs: readonly number[];
   /** The data folder. */
   readonly folder: string;
 }
 
-export function writeToystoreReport({
-  orders,
-  products,
-  busiest,
-  failoverMs,
-  folder,
-}: ToystoreBenchResults): void {
-  const { part, profile } = busiest;
+export function writeToystoreReport({ orders, products, failoverMs, folder }: ToystoreBenchResults): void {
   writeBenchmarkReport('toystore', [
     { title: 'Orders, end to end', lines: ordersTable(orders) },
-    {
-      title: `Where the time of the busiest process goes: the ${part}`,
-      lines: [
-        ...sharesTable('part, with what Node does for it', profile.parts.slice(0, partsShown)),
-        '',
-        ...sharesTable('function, by itself', profile.functions.slice(0, functionsShown)),
-      ],
-    },
     {
       title: 'GET /products/<name>',
       lines: formatThroughputTable([...products], productReadCandidateNames.fastify),
@@ -62,14 +42,6 @@ function ordersTable(orders: readonly OrderLoadTestResult[]): readonly string[] 
       const cells = [clients, Math.round(perS).toLocaleString('en'), ...latencies, errors, ...spent];
       return `| ${cells.join(' | ')} |`;
     }),
-  ];
-}
-
-function sharesTable(title: string, rows: readonly (readonly [string, number])[]): readonly string[] {
-  return [
-    `| ${title} | share |`,
-    '|---|---:|',
-    ...rows.map(([name, share]) => `| ${name} | ${(share * 100).toFixed(1)} % |`),
   ];
 }
 
@@ -129,8 +101,6 @@ function method(folder: string): readonly string[] {
   const {
     orderBenchRoundCount,
     orderBenchRunSeconds,
-    profilingClientCount,
-    profilingRunSeconds,
     productReadConnections,
     productReadRoundCount,
     productReadBenchSeconds,
@@ -144,8 +114,6 @@ function method(folder: string): readonly string[] {
     `${orderBenchRoundCount} rounds of ${orderBenchRunSeconds} s after one to warm up; ` +
       'medians. Processor time is user and',
     'system time of each process.',
-    `The profile is from a run of its own with ${profilingClientCount} clients, the second half of`,
-    `${profilingRunSeconds} s: shares of the time in which the main thread was busy.`,
     `Products: ${productReadConnections} connections, ` +
       `${productReadRoundCount} rounds of ${productReadBenchSeconds} s after one to warm up, each`,
     'beginning with the next server; medians, and ratios within a round. Fastify returns the same JSON from',

@@ -6,9 +6,6 @@ export const productReadConnections = 64;
 export const productReadRoundCount = 5;
 export const productReadBenchSeconds = 3;
 
-export const profilingClientCount = 32;
-export const profilingRunSeconds = 8;
-
 export const failoverBenchRoundCount = 50;
 
 /** Enough stock that no toy sells out during the measurement. */
