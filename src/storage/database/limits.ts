@@ -93,6 +93,11 @@ export const limits = {
   /** How long a read waits for replicas to catch up before it goes to the primary. */
   replicaWaitMs: 50,
   /**
+   * A read that pauses this long for a replica asks the primary to flush its WAL. Earlier, commits in flight
+   * usually do that anyway.
+   */
+  walFlushPauseMs: 4,
+  /**
    * The pause between the first checks of a lagging replica. It is short because all replicas seem to lag
    * while the primary has flushed only part of a WAL record, which usually ends with the next commit.
    */

@@ -5,6 +5,7 @@ import { type Database, sql } from '../index.ts';
 import { insertTestNote, type NotesTestTables, openNotesTestDatabase } from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster, type PostgresServer } from '../testing/postgres/index.ts';
 import { PostgresServerHandle } from './server.ts';
+import { flushWalSql } from './wal-queries.ts';
 
 let cluster: PostgresCluster;
 let one: PostgresServer;
@@ -120,6 +121,11 @@ it('a replica serves a read that follows an asynchronous commit, and has its row
     ports.add(port);
   }
   expect([...ports]).toEqual(expect.arrayContaining([one.port, two.port]));
+});
+
+it('the primary commits a message only for a position that it has not flushed', async () => {
+  expect(await cluster.primary.ask(flushWalSql(1n))).toHaveLength(0);
+  expect(await cluster.primary.ask(flushWalSql(2n ** 60n))).toHaveLength(1);
 });
 
 it('the primary serves a read of an unlogged table, and the replicas go on serving others', async () => {

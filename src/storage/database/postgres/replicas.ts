@@ -129,6 +129,7 @@ export class ReadReplicaSelector {
       for (let pauseMs = 0; connection.replayedLsn < lsn; pauseMs = 2 * pauseMs || 1) {
         const leftMs = endMs - this.#clock.nowMs();
         if (pauseMs > 0 && leftMs <= 0) break;
+        if (pauseMs >= limits.walFlushPauseMs) this.#flushPrimary(lsn);
         if (pauseMs > 0) await after(this.#clock, Math.min(pauseMs, leftMs));
         const row = await connection.command<{ lsn: string | null }>(replayedSql, limits.connectTimeoutMs);
         connection.replayedLsn = BigInt(row.lsn ?? -1);
@@ -141,5 +142,10 @@ export class ReadReplicaSelector {
       this.skip(server, 'failure');
     }
     return undefined;
+  }
+
+  #flushPrimary(lsn: bigint): void {
+    const cluster = this.#cluster;
+    cluster.servers.find((server) => cluster.roleOf(server) === 'primary')?.flushUpTo(lsn);
   }
 }

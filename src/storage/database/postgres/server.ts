@@ -46,6 +46,7 @@ export class PostgresServerHandle {
   readonly #pool: ConnectionPool;
   /** A dedicated connection for health checks, so that they do not queue behind slow statements. */
   readonly #control: ConnectionPool;
+  #flushing: Promise<unknown> | undefined;
   #unpreparedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor({ name, url }: ServerAddress, options: PoolOptions, isOnlyHost: boolean) {
@@ -75,7 +76,7 @@ export class PostgresServerHandle {
     try {
       const requestedAtMs = this.#clock.nowMs();
       const row = await this.#queryHealth();
-      this.#flushIfNeeded(row);
+      if (row.is_unflushed && !this.#isOnlyHost) this.flushUpTo(BigInt(row.lsn));
       const { mode, epoch, system_id: systemId, timeline_id: timelineId } = row;
       const position = { timeline: `${systemId}/${timelineId}`, lsn: BigInt(row.lsn), requestedAtMs };
       this.health = { mode, epoch, systemId, timelineId, position };
@@ -98,8 +99,19 @@ export class PostgresServerHandle {
     const systemId = this.health?.systemId;
     const requestedAtMs = this.#clock.nowMs();
     const row = await this.#query<HealthRow>(positionSql).catch(throwTransient);
-    this.#flushIfNeeded(row);
     return { timeline: `${systemId}/${row.timeline_id}`, lsn: BigInt(row.lsn), requestedAtMs };
+  }
+
+  /**
+   * Makes a primary flush its WAL up to this position, in the background. If that fails, reads are still
+   * correct: the replicas lag, and the primary serves them.
+   */
+  flushUpTo(lsn: bigint): void {
+    this.#flushing ??= this.#query(flushWalSql(lsn), true)
+      .catch(ignore)
+      .finally(() => {
+        this.#flushing = undefined;
+      });
   }
 
   acquire(options?: AcquireConnectionOptions): Promise<PostgresConnection> {
@@ -183,11 +195,6 @@ export class PostgresServerHandle {
       if (this.#isOnlyHost && isRefusedFunctionError(error)) return decide(queriesWithoutWal);
       throw error;
     });
-  }
-
-  /** Without the flush, reads are still correct: the replicas lag, and the primary serves them. */
-  #flushIfNeeded({ is_unflushed: isUnflushed }: HealthRow): void {
-    if (isUnflushed && !this.#isOnlyHost) this.#query(flushWalSql, true).catch(ignore);
   }
 
   async #query<Row>(sql: string, isRetry = false): Promise<Row> {

@@ -46,12 +46,11 @@ export const queriesWithoutWal: WalQueries = {
     FROM pg_is_in_recovery() AS standby`,
 };
 
-export const positionSql = `SELECT ${primaryLsn} AS lsn, ${isUnflushed} AS is_unflushed,
-  ${primaryTimeline} AS timeline_id`;
+export const positionSql = `SELECT ${primaryLsn} AS lsn, ${primaryTimeline} AS timeline_id`;
 
 /**
  * Replicas get only flushed WAL, and an idle primary may leave records unflushed for 15 s. The commit of this
  * empty message flushes them.
  */
-export const flushWalSql = `SELECT set_config('synchronous_commit', 'local', true),
-  pg_logical_emit_message(true, 'holdfast', '')`;
+export const flushWalSql = (lsn: bigint): string => `SELECT set_config('synchronous_commit', 'local', true),
+  pg_logical_emit_message(true, 'holdfast', '') WHERE pg_current_wal_flush_lsn() - '0/0' < ${lsn}`;
