@@ -27,6 +27,23 @@ it('holds a writer back until its peer reads', async () => {
   expect(await buffer(reader)).toHaveLength((count + 1) * bytes.length);
 });
 
+it('completes a large write whose reader closes as soon as it has every byte', async () => {
+  const [writer, reader] = MemorySocket.pair();
+  reader.on('data', () => reader.destroy());
+  const written = new Promise((resolve) => writer.write(randomBytes(100_000), resolve));
+
+  expect(await buffer(writer)).toHaveLength(0);
+  expect(await written).toBeFalsy();
+});
+
+it('lets a writer reuse a large buffer once its write is complete', async () => {
+  const [writer, reader] = MemorySocket.pair();
+  const bytes = Buffer.alloc(100_000, 'a');
+  writer.write(bytes, () => writer.end(bytes.fill('b')));
+
+  expect(String(await buffer(reader))).toBe('a'.repeat(100_000) + 'b'.repeat(100_000));
+});
+
 it('resets a writer whose peer has closed, and the peer of a reset', async () => {
   const [writer, closed] = MemorySocket.pair({ allowHalfOpen: true });
   closed.destroy();

@@ -135,9 +135,12 @@ export class MemorySocket extends Duplex {
     clearTimeout(this.#idleTimer);
     this.#unread = [];
 
-    // If the peer still has a blocked write, that write can never complete, so the peer gets a reset instead
-    // of a clean end.
-    peer.#endWith(this.#unblockPeer === undefined ? 'end' : 'reset');
+    // A blocked write whose bytes were not read can never complete, so the peer gets a reset instead of a
+    // clean end.
+    const unblockPeer = this.#unblockPeer;
+    const isWriteLost = unblockPeer !== undefined && this.#isFull;
+    if (unblockPeer !== undefined && !isWriteLost) setImmediate(() => peer.#inContext(unblockPeer));
+    peer.#endWith(isWriteLost ? 'reset' : 'end');
     done(error);
   }
 
