@@ -49,6 +49,20 @@ it('gives each service its own variables, and goes on after one that exits', asy
   ]);
 });
 
+it('keeps a variable that a module sets from the next service', async () => {
+  const folder = new TestFolder(
+    "export default { services: { a: { module: './a.ts' }, b: { module: './b.ts' } } };",
+  );
+  onTestFinished(() => folder.close());
+  const service = (name) => `export default { name: '${name}', database: { migrations: ['${first}'] } };`;
+  folder.write('a.ts', `process.env.DATABASE_FILE = 'own.sqlite'; ${service('a')}`);
+  folder.write('b.ts', service('b'));
+
+  await folder.output('db', 'migrate');
+  const status = JSON.parse(await folder.output('db', 'status', '--json'));
+  expect(status.map(({ servers }) => servers[0].name)).toEqual(['own.sqlite', 'b.sqlite']);
+});
+
 it('status changes nothing, and migrate applies what is pending', async () => {
   const { folder, declare } = project();
   declare(first, second);

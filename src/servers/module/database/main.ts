@@ -2,6 +2,7 @@
 // only once. Each message has the variables that differ from those of the service before.
 
 import { on } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
 import { databaseReportOf } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { importServiceDefinition } from '../definition.ts';
@@ -14,10 +15,15 @@ for await (const [changes] of on(process, 'message')) {
     else process.env[name] = value;
   }
 
+  const givenVariables = { ...process.env };
   const definition = await importServiceDefinition();
   process.send?.({ type: 'database', report: { kind: 'started' } });
 
   const command = process.env.HOLDFAST_DATABASE_COMMAND ?? '';
   const report = await databaseReportOf(command, definition, nodeHost({ faultsAllowed: false }));
-  process.send?.({ type: 'database', report, isIdle: true });
+
+  // A variable that a module has set, such as DATABASE_URL, must not reach the next service.
+  const isIdle = isDeepStrictEqual({ ...process.env }, givenVariables);
+  await new Promise((resolve) => process.send?.({ type: 'database', report, isIdle }, resolve));
+  if (!isIdle) process.exit(0);
 }
