@@ -67,7 +67,7 @@ it('two instances in the middle of a rollout accept each other, with either key 
   const { folder } = folderWith(systemConfigText('kvs'));
   const ports = [await freePort(), await freePort()];
   const HOLDFAST_PEERS = ports.map((port) => `127.0.0.1:${port}`).join();
-  const keys = ['old', 'new'];
+  const keys = ['old', 'new'].map((word) => word.repeat(8));
   for (const [index, port] of ports.entries()) {
     const [CLUSTER_KEY, CLUSTER_KEY_SECONDARY] = index === 0 ? keys : keys.toReversed();
     const place = { PORT: String(port), HOLDFAST_PEERS, DATA_DIR: join(folder.path, String(index)) };
