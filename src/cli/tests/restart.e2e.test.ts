@@ -162,6 +162,28 @@ describe('two services with two instances', () => {
     await expect.poll(() => variablesOf('one-2').catch(String)).toBe('leaked,here,shell');
   });
 
+  it.each([
+    ['production', 'collector:', 'production: true, collector:'],
+    ["the gateway's host", 'gateway: {', "gateway: { host: '127.0.0.2',"],
+  ])('fails for a change of %s in the config', async (_setting, before, after) => {
+    folder.write('holdfast.config.ts', both.replace(before, after));
+    onTestFinished(() => void folder.write('holdfast.config.ts', both));
+
+    const { code, err } = await folder.run('restart', 'two');
+    expect([code, err]).toEqual([1, expect.stringContaining('settings have changed: restart holdfast up')]);
+  });
+
+  it("takes the gateway's new defaults at its restart", async () => {
+    folder.write(
+      'holdfast.config.ts',
+      both.replace('gateway: {', 'gateway: { defaults: { attemptsMax: 2 },'),
+    );
+    expect((await folder.run('restart', 'gateway')).code).toBe(0);
+
+    folder.write('holdfast.config.ts', both);
+    await folder.output('restart', 'gateway');
+  });
+
   it('fails for a new cluster key, and goes on with the former one', async () => {
     folder.write('.env', `CLUSTER_KEY=${'k'.repeat(43)}\n`);
     onTestFinished(() => void folder.write('.env', ''));

@@ -38,7 +38,8 @@ export async function prepareDevelopmentMode(
     inspection,
     routes,
     launch(spec, settings, say) {
-      const child = launchProcess(spec, settings, [
+      const gateway = routes?.config ?? settings.gateway;
+      const child = launchProcess(spec, { ...settings, gateway }, [
         { variables: runsSources ? { HOLDFAST_BUILD: 'off' } : {} },
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},

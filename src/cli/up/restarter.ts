@@ -10,6 +10,7 @@ import { type ResolvedPath, resolveStartPaths, whyReleaseHasMoved } from './driv
 import { checkRestartable, linkProblemOf } from './driver/restart-check.ts';
 import { routesOf, transactionModulesOf } from './gateway-routes.ts';
 import type { UpCommandOptions } from './options.ts';
+import { configContentsOf } from './watch/config-contents.ts';
 
 /** The variables that `up` itself reads at its start, and on which its processes must agree with it. */
 const fixedVariables = new Set([
@@ -117,8 +118,14 @@ export class Restarter {
       problems.push(`The gateway keeps its routes, because the config does not load:\n${contents}`);
       return { variables, problems };
     }
-    if (contents.processesText !== JSON.stringify(topology.processes)) {
+
+    const started = configContentsOf(topology);
+    if (contents.processesText !== started.processesText) {
       problems.push('The processes of the config have changed: restart holdfast up to apply that.');
+    }
+    if (contents.settingsText !== started.settingsText) {
+      const settings = "The config's production, faults, host or TLS settings";
+      problems.push(`${settings} have changed: restart holdfast up to apply that.`);
     }
 
     const gatewaySpec = specs.find(({ role }) => role === 'gateway');

@@ -3,7 +3,7 @@
 
 import { parseArgs } from 'node:util';
 import { loadTopology } from '../../../operations/topology/index.ts';
-import type { ConfigContents } from './sources.ts';
+import { configContentsOf } from './config-contents.ts';
 
 const { values, positionals } = parseArgs({
   options: { processes: { type: 'boolean' } },
@@ -15,8 +15,7 @@ if (!values.processes) throw new Error('Stop holdfast up, and start it again.');
 const [file = '', ...systems] = positionals;
 const loaded = await loadTopology(file, { systems });
 if (loaded.ok) {
-  const { gateway, processes } = loaded.topology;
-  const contents: ConfigContents = { gateway, processesText: JSON.stringify(processes) };
+  const contents = configContentsOf(loaded.topology);
   await new Promise((resolve) => process.send?.(contents, resolve));
 } else {
   await new Promise((resolve) => process.stderr.write(loaded.lines.join('\n'), resolve));

@@ -2,11 +2,12 @@ import { spawn } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { isGeneratedTableTypes, tableTypesFileOf } from '../../db-types.ts';
 import type { VariableChanges } from '../../env-file.ts';
 import { limits } from '../../limits.ts';
 import { ownBinFile } from '../../own-command.ts';
+import type { ConfigContents } from './config-contents.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
 export interface ServiceSourceFiles {
@@ -26,13 +27,6 @@ const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
   '.tsx': [process.execPath, link],
   '.py': ['python3', '-c', 'import ast, sys; ast.parse(open(sys.argv[1], "rb").read(), sys.argv[1])'],
 };
-
-/** What `up` has taken from the config. */
-export interface ConfigContents {
-  readonly gateway: GatewayConfig;
-  /** The processes as JSON, which is only compared. */
-  readonly processesText: string;
-}
 
 /** Returns the modules from which a process starts. `named` are those that the config tells it to load. */
 export function entryModulesOf(
