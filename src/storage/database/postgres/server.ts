@@ -46,7 +46,7 @@ export class PostgresServerHandle {
   readonly #pool: ConnectionPool;
   /** A dedicated connection for health checks, so that they do not queue behind slow statements. */
   readonly #control: ConnectionPool;
-  #flushing: Promise<unknown> | undefined;
+  #isFlushing = false;
   #unpreparedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor({ name, url }: ServerAddress, options: PoolOptions, isOnlyHost: boolean) {
@@ -107,10 +107,13 @@ export class PostgresServerHandle {
    * correct: the replicas lag, and the primary serves them.
    */
   flushUpTo(lsn: bigint): void {
-    this.#flushing ??= this.#query(flushWalSql(lsn), true)
+    if (this.#isFlushing) return;
+
+    this.#isFlushing = true;
+    void this.#query(flushWalSql(lsn), true)
       .catch(ignore)
       .finally(() => {
-        this.#flushing = undefined;
+        this.#isFlushing = false;
       });
   }
 
