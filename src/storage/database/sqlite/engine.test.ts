@@ -42,6 +42,16 @@ it('only its owner may read the file; while it is locked, reads go on and writes
   expect(await selectTestNoteTexts(writer)).toEqual(['a']);
 });
 
+it('a closed database does not report its write-ahead log as lost', async () => {
+  const { place } = await removeAfterTest(newSqlite());
+  const log = { info() {}, warn() {}, error: vi.fn() };
+  const db = await openNotesTestDatabase(place, { log });
+  await db.destroy();
+
+  db.status();
+  expect(log.error).not.toHaveBeenCalled();
+});
+
 it('a database in memory shows no uncommitted row', async () => {
   const db = await openNotesTestDatabase({ file: ':memory:' });
   let read: Promise<string[]> | undefined;

@@ -151,6 +151,8 @@ class SqliteEngine implements DatabaseEngine {
 
   async close(): Promise<void> {
     await this.#log?.close();
+    // SQLite deletes the write-ahead log when its last connection closes, which is no loss.
+    this.#presence = undefined;
     this.#reader?.close();
     this.#writer.close();
   }
