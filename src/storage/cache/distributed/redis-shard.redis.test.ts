@@ -65,6 +65,13 @@ async function writerAt(url) {
   };
 }
 
+it.each(['redis://127.0.0.1:6379/cache', 'redis://user:50%off@127.0.0.1:6379'])(
+  'refuses %s',
+  async (url) => {
+    await expect(writerAt(url)).rejects.toMatchObject({ code: 'invalid_argument' });
+  },
+);
+
 it('works without HELLO, and at an IPv6 address', async () => {
   const { port } = await startRedis('--rename-command', 'HELLO', '', '--bind', '::1');
   await expect.poll(await writerAt(`redis://[::1]:${port}`)).toBe('value');

@@ -32,10 +32,11 @@ export class RedisShard implements Shard {
 
   /** Waits briefly for the connections, and succeeds without them. Throws `invalid_argument` for bad URLs. */
   static async open(urls: readonly string[], prefix: string, clock: Clock): Promise<RedisShard> {
-    const isValid = (url: string): boolean => /^rediss?:\/\/./.test(url) && URL.canParse(url);
-    if (urls.length === 0 || urls.length > limits.redisUrlsMax || !urls.every(isValid)) {
+    if (urls.length === 0 || urls.length > limits.redisUrlsMax || !urls.every(isRedisUrl)) {
       // The message omits the value, which may contain a password.
-      const text = `A cache takes up to ${limits.redisUrlsMax} URLs like redis://host:6379, separated by commas.`;
+      const text =
+        `A cache takes up to ${limits.redisUrlsMax} URLs like redis://host:6379, separated by commas. ` +
+        'A path must be the number of a database, and a % in a password is written %25.';
       throw new HoldfastError('invalid_argument', text);
     }
     const shard = new RedisShard(urls, prefix, clock);
@@ -144,5 +145,15 @@ export class RedisShard implements Shard {
     const node = this.#nodes.get(url.host + url.pathname) ?? new RedisNode(url, this.#clock, clusterHost);
     this.#nodes.set(node.name, node);
     return node;
+  }
+}
+
+function isRedisUrl(text: string): boolean {
+  try {
+    const { protocol, host, pathname, username, password } = new URL(text);
+    decodeURIComponent(`${username}:${password}`);
+    return ['redis:', 'rediss:'].includes(protocol) && host !== '' && /^\/?\d*$/.test(pathname);
+  } catch {
+    return false;
   }
 }
