@@ -38,4 +38,5 @@ export { defineConfig } from '../../operations/topology/app.ts';
 export { isOutcomeUnknown } from '../../storage/database/errors.ts';
 export type { Database, Migrations, Transaction } from '../../storage/database/index.ts';
 export { migrationsIn } from '../../storage/database/migrations/folder.ts';
+export type {} from './inferred-types.ts';
 export { type Generated, type GeneratedAlways, type Insertable, type Selectable, sql } from './kysely.ts';

@@ -143,7 +143,14 @@ export async function expectEntryPointsLoadAndCompile({ cwd, run }) {
   const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`).join('');
   fs.writeFileSync(path.join(cwd, 'entries.mts'), lines);
   await run('node entries.mts');
-  await run(
-    `${repositoryRoot}/node_modules/.bin/tsc --ignoreConfig --noEmit --strict --module nodenext entries.mts`,
-  );
+  const tsc = `${repositoryRoot}/node_modules/.bin/tsc --ignoreConfig --noEmit --strict --module nodenext`;
+  await run(`${tsc} entries.mts`);
+
+  // A package of contracts imports only `holdfast`, and its declarations must name the inferred types.
+  const contracts = `
+    import { defineApi, defineService } from 'holdfast';
+    export const api = defineApi('empty', {});
+    export const service = defineService({ name: 'empty' });`;
+  fs.writeFileSync(path.join(cwd, 'contracts.mts'), contracts);
+  await run(`${tsc} --declaration --skipLibCheck contracts.mts`);
 }
