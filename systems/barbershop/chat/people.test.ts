@@ -8,7 +8,7 @@ import { Authen } from '../contracts/gen/authen_pb.js';
 import { createGrpcUserLookup } from '../user-lookup.ts';
 
 it('a user lookup uses another authen instance when the first one hangs', async () => {
-  const ada = { firstName: 'Ada', lastName: 'L.', userType: 'customer', session: 1 };
+  const ada = { firstName: 'Ada', lastName: 'L.', userType: 'customer', session: 1, shopMode: 'open' };
   let asked = 0;
   const check = () => (++asked === 1 ? new Promise<typeof ada>(() => {}) : Promise.resolve(ada));
   const grpc = () => [grpcService(Authen, { check })];
