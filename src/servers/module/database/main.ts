@@ -16,7 +16,7 @@ for await (const [changes] of on(process, 'message')) {
   }
 
   const givenVariables = { ...process.env };
-  const definition = await importServiceDefinition();
+  const definition = await importServiceDefinition((url) => import(url));
   process.send?.({ type: 'database', report: { kind: 'started' } });
 
   const command = process.env.HOLDFAST_DATABASE_COMMAND ?? '';
