@@ -38,7 +38,7 @@ it('dbname replaces the database', () => {
   expect(parsePostgresUrlSettings(`${base}?dbname=other`).connectionString).toMatch(/5432\/other\?/);
 });
 
-it.each(['hostaddr=127.0.0.1', 'connection_limit=0', 'timezone=utc', 'mode=x'])(
+it.each(['connection_limit=0', 'timezone=utc', 'mode=x'])(
   'the URL parameter ?%s is reported as unsupported',
   (query) => {
     expect(parsePostgresUrlSettings(`${base}?${query}`)).toMatchObject({
@@ -54,6 +54,14 @@ it.each([
   ...['channel_binding=required', 'chanel_binding=require'],
 ])('the security parameter ?%s is refused', (query) => {
   const problem = `${query.split('=')[0]} cannot be enforced`;
+  expect(() => parsePostgresUrlSettings(`${base}?${query}`)).toThrow(problem);
+});
+
+it.each([
+  ...['search_path=b', 'currentSchema=b', 'Schema=b', 'shema=b'],
+  ...['hostaddr=127.0.0.1', 'service=b', 'database=b'],
+])('?%s is refused, because the tables would be elsewhere than it says', (query) => {
+  const problem = `${query.split('=')[0]} is not supported, so the tables`;
   expect(() => parsePostgresUrlSettings(`${base}?${query}`)).toThrow(problem);
 });
 

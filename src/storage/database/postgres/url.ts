@@ -60,6 +60,14 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
     throw new HoldfastError('invalid_argument', text);
   }
 
+  const misleading = ignored.find(isAboutPlace);
+  if (misleading !== undefined) {
+    const text =
+      `In DATABASE_URL, ${misleading} is not supported, so the tables would not be where it says. ` +
+      'Remove it to keep using the present tables. To choose others, write host, dbname or schema.';
+    throw new HoldfastError('invalid_argument', text);
+  }
+
   const kept = new Map([...given].filter(([name]) => passed.has(name) || name === 'sslmode'));
   const host = given.get('host') ?? url.hostname;
   const channelBinding = (given.get('channel_binding') ??
@@ -96,6 +104,12 @@ function isAboutSecurity(name: string): boolean {
   const isMisspelled = nearest(word, ['sslmode', 'sslrootcert', 'channel_binding']) !== undefined;
   return isMisspelled || securityWords.some((each) => word.includes(each));
 }
+
+/** How libpq, JDBC and other drivers select a server, a database or a schema. */
+const placeParameters = ['hostaddr', 'service', 'database', 'search_path', 'currentSchema', 'schema'];
+
+/** Whether a parameter says where the tables are, also if it is misspelled. Tenants may differ only in it. */
+const isAboutPlace = (name: string): boolean => nearest(name, placeParameters) !== undefined;
 
 type Parameters = ReadonlyMap<string, string>;
 
