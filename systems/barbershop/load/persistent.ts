@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { doublingMs } from 'holdfast/std';
 import type { RecordingChatClient } from './chatter.ts';
 
 /** The maximum delay before a reconnect, which doubles after each failure. */
@@ -67,7 +68,7 @@ export class RetryingChatSender {
   async #reconnect(): Promise<void> {
     const hadJoined = this.heard.at(-1)?.heard.some(({ type }) => type === 'chat_message');
     this.#failures = hadJoined === true ? 0 : this.#failures + 1;
-    await setTimeout(Math.random() * Math.min(reconnectMsMax, reconnectMs * 2 ** this.#failures));
+    await setTimeout(Math.random() * doublingMs(reconnectMs, this.#failures, reconnectMsMax));
     if (this.#givenUp !== undefined) throw this.#givenUp;
     const next = this.#next(this.messages.at(-1)?.seq ?? 0);
     this.heard.push(next);

@@ -1,5 +1,5 @@
+import { escapeMarkup } from 'holdfast/std';
 import type { Shop } from '../contracts/shop.ts';
-import { escapeHtml } from '../html.ts';
 import type { MessageCatalog } from '../languages/messages.ts';
 import { type MailSettings, pageLink, publicOriginOf } from './settings.ts';
 
@@ -58,12 +58,12 @@ export function letterAsHtml(letter: Letter, settings: MailSettings): string {
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escapeHtml(letter.subject)}</title>
+<title>${escapeMarkup(letter.subject)}</title>
 </head>
 <body style="margin:0;background:#fff;color:${ink}">
 <div role="main" style="max-width:520px;margin:auto;padding:20px;font:16px/1.5 Arial,sans-serif">
-${logoUrl ? `<img src="${escapeHtml(logoUrl)}" alt="" height="56" style="max-width:100%">` : ''}
-<h1 style="font-size:20px">${escapeHtml(letter.shop.settings.name)}</h1>
+${logoUrl ? `<img src="${escapeMarkup(logoUrl)}" alt="" height="56" style="max-width:100%">` : ''}
+<h1 style="font-size:20px">${escapeMarkup(letter.shop.settings.name)}</h1>
 ${[greetingOf(letter), ...letter.paragraphs].map(paragraph).join('\n')}
 ${letter.code ? `${paragraph(letter.code.label)}<p style="${codeStyle}">${letter.code.digits}</p>` : ''}
 <p>${anchor(letter.action, buttonStyle)}</p>
@@ -93,7 +93,7 @@ function legalLinksOf({ shop: { face }, messages: { t } }: Letter, settings: Mai
 }
 
 const paragraph = (text: string | undefined): string =>
-  text ? `<p>${escapeHtml(text).replaceAll('\n', '<br>')}</p>` : '';
+  text ? `<p>${escapeMarkup(text).replaceAll('\n', '<br>')}</p>` : '';
 
 const anchor = ({ label, url }: LabelledLink, style: string): string =>
-  `<a href="${escapeHtml(url)}" style="${style}">${escapeHtml(label)}</a>`;
+  `<a href="${escapeMarkup(url)}" style="${style}">${escapeMarkup(label)}</a>`;

@@ -2,6 +2,7 @@ import { HoldfastError } from 'holdfast';
 import { type CallResponse, currentContext } from 'holdfast/calls';
 import { after } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
+import { doublingMs } from 'holdfast/std';
 import { catalogServiceName } from '../addresses.ts';
 import type { Product } from '../product.ts';
 import { limits } from './limits.ts';
@@ -36,7 +37,7 @@ async function get(
       if (!(error instanceof HoldfastError && error.retryable)) throw error;
       cause = error;
     }
-    const restMs = Math.min(limits.catalogRestMs * 2 ** attempt, limits.catalogRestMsMax);
+    const restMs = doublingMs(limits.catalogRestMs, attempt, limits.catalogRestMsMax);
     if (clock.nowMs() + restMs >= endMs) {
       const text = 'The catalog cannot be reached right now. Try again in a moment.';
       throw new HoldfastError('unavailable', text, { cause, retryAfterMs: 1_000 });

@@ -3,6 +3,7 @@ import { type CallResponse, instanceAt } from 'holdfast/calls';
 import type { Clock, Random, Timer } from 'holdfast/host';
 import { LeaderClient } from 'holdfast/replicas';
 import type { ServiceContext } from 'holdfast/service';
+import { parseRetryAfterMs } from 'holdfast/std';
 import { leaderOnlyParameter } from '../wire.ts';
 import type { Order } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
@@ -114,6 +115,6 @@ function dataOf<Data>(response: CallResponse): Data {
   }
   const { message } = (response.json() as { error: { message: string } }).error;
   if (reason !== undefined) throw new ApiError(reason, undefined, message);
-  const retryAfterMs = Number(headers['retry-after']) * 1_000;
-  throw new HoldfastError('unavailable', message, retryAfterMs >= 0 ? { retryAfterMs } : {});
+  const retryAfterMs = parseRetryAfterMs(headers['retry-after']);
+  throw new HoldfastError('unavailable', message, { retryAfterMs });
 }

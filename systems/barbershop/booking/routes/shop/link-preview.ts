@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { escapeHtml } from '../../../html.ts';
+import { escapeMarkup } from 'holdfast/std';
 import { loadMessages } from '../../../languages/files.ts';
 import { publicOriginOf } from '../../../mail/settings.ts';
 import type { BookingContext } from '../../actions/context.ts';
@@ -41,7 +41,7 @@ export async function pageWithLinkPreview({
   const imagePath = face.cover_path ?? face.logo_path;
 
   const tags = [
-    `<title>${escapeHtml(title)}</title>`,
+    `<title>${escapeMarkup(title)}</title>`,
     metaTag('name', 'description', description),
     metaTag('name', 'twitter:card', face.cover_path === null ? 'summary' : 'summary_large_image'),
     metaTag('property', 'og:type', 'website'),
@@ -56,4 +56,4 @@ export async function pageWithLinkPreview({
 }
 
 const metaTag = (attribute: 'name' | 'property', key: string, content: string): string =>
-  `<meta ${attribute}="${key}" content="${escapeHtml(content)}">`;
+  `<meta ${attribute}="${key}" content="${escapeMarkup(content)}">`;
