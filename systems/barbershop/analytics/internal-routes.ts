@@ -7,7 +7,7 @@ import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { z } from 'zod';
-import { csvFormulaStartPattern } from '../contracts/files/csv.ts';
+import { csvFormulaStartSource } from '../contracts/files/csv.ts';
 import { appointmentStates } from '../contracts/states.ts';
 import {
   type EtlProgressLine,
@@ -72,7 +72,7 @@ export function addEtlAdminRoutes(
   });
 }
 
-const formulaPattern = sqlStringLiteral(csvFormulaStartPattern.source);
+const formulaPattern = sqlStringLiteral(csvFormulaStartSource);
 const asText = (column: string): string =>
   `if(regexp_matches(${column}, ${formulaPattern}), '''', '') || ${column} AS ${column}`;
 const namesAsText = `* REPLACE (${asText('first_name')}, ${asText('last_name')})`;
