@@ -44,6 +44,8 @@ export function describeContractOperation(
   const { name, method, path, auth, operation } = binding;
   const { input } = operation;
   const withFiles = formFilePlaceholderConverter(operation);
+  // Holdfast does not repeat these, but HTTP allows browsers and proxies to.
+  const isRepeatedByClients = (method === 'PUT' || method === 'DELETE') && operation.idempotent !== false;
 
   return {
     name: `${api.name}.${name}`,
@@ -51,7 +53,7 @@ export function describeContractOperation(
     method,
     path,
     auth,
-    isIdempotent: binding.isRetryable,
+    isIdempotent: binding.isRetryable || isRepeatedByClients,
     isInternal: !binding.isPublic,
     input: input && (jsonSchemaOf(input, 'input') ?? {}),
     headers: headersOf(binding),
