@@ -23,7 +23,7 @@ async function run(
 describe('npm run sim', () => {
   it('runs every scenario, the regressions first, and the canaries', async () => {
     const { passed, failed, lines } = await run({ seeds: 1 }, new Map([['registry', [1404]]]));
-    expect([passed, failed]).toEqual([10, 0]);
+    expect([passed, failed]).toEqual([13, 0]);
     const perScenario = lines.filter((line) => !line.startsWith(' '));
     expect(perScenario[0]).toMatch(
       /^registry: 1 regressions and 1 seeds, \d+ events, \d+ events\/s: passed$/,
@@ -36,7 +36,10 @@ describe('npm run sim', () => {
     expect(perScenario[6]).toMatch(/^log: 1 seeds, .*: passed$/);
     expect(perScenario[7]).toMatch(/^toystore: 1 seeds, .*: passed$/);
     expect(perScenario[8]).toMatch(/^log-restored: 1 seeds, .*: passed$/);
-    expect(perScenario[9]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
+    expect(perScenario[9]).toMatch(/^log-wiped-majority: 1 seeds, .*: passed$/);
+    expect(perScenario[10]).toMatch(/^log-renumbered: 1 seeds, .*: passed$/);
+    expect(perScenario[11]).toMatch(/^log-large-results: 1 seeds, .*: passed$/);
+    expect(perScenario[12]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
   });
 
   it('reports a failure with the end of its trace, its cause and a replay command', async () => {

@@ -70,7 +70,8 @@ it.each(guides)('the example of the guide %s runs as written', async (guide) => 
 
   expect(lines.filter((line) => line.includes(' # '))).not.toEqual([]);
   let [gateway, token] = ['', ''];
-  for (const line of lines) {
+  // Polling stands in for the reader's pauses.
+  for (const line of lines.filter((line) => !line.startsWith('sleep '))) {
     const [command = '', output] = line.split(/ +# /);
     const run = async (): Promise<string> =>
       command.startsWith('npx')
