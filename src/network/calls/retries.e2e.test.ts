@@ -95,7 +95,7 @@ describe('Retry-After', () => {
     expect(instance?.why).toMatch(/^it requested a delay; tried again in [67]\.\d s$/);
   });
 
-  it.each(['soon', '-1', '1.5', 'Sun, 06 Nov 1994 08:49:37 GMT'])(
+  it.each(['soon', '-1', '1,5', 'Sun, 06 Nov 1994 08:49:37 GMT'])(
     'ignores the Retry-After value "%s"',
     async (value) => {
       expect((await askedFor({ 'retry-after': value }))?.use).toBe('preferred');

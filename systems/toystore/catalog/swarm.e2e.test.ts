@@ -66,7 +66,7 @@ class SellingSwarm implements Subject {
     const taken: Record<string, number> = {};
     this.#catalog.catalog?.read(
       (stock) => {
-        for (const { name, taken: count } of stock.holdings) taken[name] = count;
+        for (const { product, taken: count } of stock.holdings) taken[product.name] = count;
       },
       () => {},
     );

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -18,7 +19,8 @@ export class NetworkNamespaceToystore {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-netns-'));
     const network = await Network.create({ folder, machines: 5, port: 8100 });
     try {
-      const store = await ToystoreUnderTest.start({ ...options, machines: network.machines });
+      const env = { CLUSTER_KEY: randomUUID(), ...options.env };
+      const store = await ToystoreUnderTest.start({ ...options, env, machines: network.machines });
       return new NetworkNamespaceToystore(store, network, folder);
     } catch (error) {
       await network.close();

@@ -156,13 +156,13 @@ describe('a failed start', () => {
   });
 
   it('a failed start is reported even when LOG_LEVEL is silent', async () => {
-    const subject = run({ HOST: '192.0.2.1', LOG_LEVEL: 'silent' });
+    const subject = run({ CLUSTER_KEY: 'k'.repeat(32), HOST: '192.0.2.1', LOG_LEVEL: 'silent' });
     expect(await subject.exited()).toBe(1);
     expect(subject.output).toMatch(/^192\.0\.2\.1 is not an address of this machine/);
   });
 
   it('explains that HOST is not an address of this machine', async () => {
-    const subject = run({ HOST: '192.0.2.1' });
+    const subject = run({ CLUSTER_KEY: 'k'.repeat(32), HOST: '192.0.2.1' });
     expect(await subject.exited()).toBe(1);
     expect(subject.output).toMatch(/192\.0\.2\.1 is not an address of this machine: set HOST/);
   });
