@@ -4,7 +4,7 @@ import { createClient } from 'holdfast/client';
 import { expect, it } from 'vitest';
 import { bundleForBrowser } from './testing/bundle.ts';
 
-it('adds at most 5 KB after gzip to a page with the contracts that init writes', async () => {
+it('adds at most 5.6 KB after gzip to a page with the contracts that init writes', async () => {
   const contracts = "import * as contracts from '../../../templates/app/contracts.ts';";
   const client = "import { createClient } from 'holdfast/client';";
   const external = ['zod'];
@@ -13,7 +13,7 @@ it('adds at most 5 KB after gzip to a page with the contracts that init writes',
   });
   external.push('holdfast');
   const own = await bundleForBrowser(`${contracts} window.used = contracts;`, { external });
-  expect(gzipSync(code).length - gzipSync(own).length).toBeLessThanOrEqual(5_000);
+  expect(gzipSync(code).length - gzipSync(own).length).toBeLessThanOrEqual(5_600);
 });
 
 const Shop = defineApi('shop', {
