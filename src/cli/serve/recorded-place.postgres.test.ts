@@ -55,7 +55,12 @@ it('moves to an empty database once that is accepted, and back to one with its t
   expect(await serveOnce(project, first, 'cy')).toEqual(['bob', 'cy']);
 
   const tenant = { DATABASE_URL: `${first.DATABASE_URL}?schema=second` };
-  expect(await serveOnce(project, tenant, 'di')).toContain('di');
+  expect(await project.command('serve', tenant)).toEqual(refuses(/second.users belongs to/));
+
+  const service = readFileSync(join(project.path, 'users.js'), 'utf8');
+  project.write('users.js', service.replace('CREATE TABLE', '-- holdfast: run\\nCREATE TABLE'));
+  expect(await serveOnce(project, tenant, 'di')).toEqual(['di']);
+  expect(await serveOnce(project, first, 'ed')).toEqual(['bob', 'cy', 'ed']);
 });
 
 it('follows a moved folder, and refuses a start and a backup once a recorded file is gone', async () => {
@@ -89,7 +94,7 @@ it('replaces no earlier backup after db reset, and gets its records back by a re
 
   await project.command('db reset staff');
   expect(await serveOnce(project, {}, 'bob')).toEqual(['bob']);
-  expect(await project.command('backup a.tgz --yes')).toEqual(refuses(/Move that file away/));
+  expect(await project.command('backup a.tgz --yes')).toEqual(refuses(/move that file away/));
 
   const env = await postgres();
   await project.command('db accept', env);

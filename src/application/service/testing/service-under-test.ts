@@ -21,7 +21,9 @@ export async function startUnderTest(
 ): Promise<ServiceUnderTest> {
   const logged: string[] = [];
   const env = { HOLDFAST_REGISTRY: 'none', HOLDFAST_FAULTS: 'on', ...options.env };
-  const service = await startService(defineService({ name: 'subject', label: 'S', ...definition }), {
+  const named = { name: 'subject', label: 'S', ...definition };
+  // One with a name is defined already, and may carry what `withEvents` or `withJobs` has added.
+  const service = await startService('name' in definition ? named : defineService(named), {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(env) }),
     log: createLogger({ format: 'text', level: 'info', service: 'S', write: (line) => logged.push(line) }),
     ...options,
