@@ -20,11 +20,10 @@ export class DatabaseCommandProcess {
   #isIdle = true;
 
   constructor(spec: ProcessSpec, cwd: string, env: NodeJS.ProcessEnv) {
-    const stdio = ['ignore', 'ignore', 'pipe', 'ipc'] as const;
     const child = spawn(process.execPath, nodeArguments(spec), {
       cwd,
       env,
-      stdio: [...stdio],
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       windowsHide: true,
     });
     this.#child = child;
