@@ -6,9 +6,8 @@ import { startServices } from './testing/index.ts';
 const Payments = defineApi('payments', { refund: { callers: ['orders'], output: z.string() } });
 const payments = implement(Payments, { handlers: { refund: () => 'refunded' } });
 
-const [Orders, Reports] = ['orders', 'reports'].map((name) =>
-  defineApi(name, { ask: { output: z.string() } }),
-);
+const Orders = defineApi('orders', { ask: { output: z.string() } });
+const Reports = defineApi('reports', { ask: { output: z.string() } });
 const callerOf = (api) =>
   implement(api, {
     uses: { payments: Payments },

@@ -21,7 +21,8 @@ it('keeps the buffer of a typed array, and the views that share it', () => {
 });
 
 it('stores a small Buffer without its neighbours in the pool', () => {
-  const [kept, neighbour] = [Buffer.from('kept'), Buffer.from('unrelated')];
+  const kept = Buffer.from('kept');
+  const neighbour = Buffer.from('unrelated');
   expect(encodeState({ kept }).bytes.includes(neighbour)).toBe(false);
   expect(restored({ kept })).toStrictEqual({ kept });
 });

@@ -32,7 +32,7 @@ export type AllowedCallerGuard = (request: Request) => void;
 
 /**
  * @internal `list` names the option for the error message. The caller is known from its certificate or its
- * in-process connection. Otherwise it is whoever it says it is, and the operator if it gives no name.
+ * in-process connection. Otherwise the name that it sends is trusted. Without a name it is the operator.
  */
 export function callerCheck(
   { serviceName }: Pick<Host, 'serviceName'>,

@@ -59,7 +59,8 @@ it('pages through traces of the same millisecond across slices', () => {
   expect([ids.join(''), third.next]).toEqual(['654321', undefined]);
 });
 
-const [server, client] = [2, 3];
+const server = 2;
+const client = 3;
 const spanOf = (id, parent, kind, code, name = 'GET /talks') => ({
   traceId: Buffer.alloc(16, 1),
   spanId: Buffer.alloc(8, id),
@@ -68,7 +69,8 @@ const spanOf = (id, parent, kind, code, name = 'GET /talks') => ({
   endTimeUnixNano: msToNanoseconds(nowMs + id),
   ...{ name, kind, status: { code } },
 });
-const [ok, failed] = [0, 2];
+const ok = 0;
+const failed = 2;
 
 it.each([
   ['a request without a parent', [spanOf(1, 0, server, failed)], true],

@@ -96,8 +96,10 @@ const places = {
 describe.each(Object.entries(places))('revocations on %s', (_name, newPlace) => {
   it('reach a peer and a later gateway, and sign nobody else out', async () => {
     const place = await newPlace();
-    const [ada, bob] = [await signIn('ada'), await signIn('bob')];
-    const [first, peer] = [await startGateway(place), await startGateway(place)];
+    const ada = await signIn('ada');
+    const bob = await signIn('bob');
+    const first = await startGateway(place);
+    const peer = await startGateway(place);
 
     expect((await revoke(first.address, 'ada')).status).toBe(204);
     await first.drain(100);

@@ -78,7 +78,8 @@ it('works without HELLO, and at an IPv6 address', async () => {
 });
 
 it('follows an address to the new primary, while the former one stays up as a replica', async () => {
-  const [former, next] = [await startRedis(), await startRedis()];
+  const former = await startRedis();
+  const next = await startRedis();
   let primary = former;
   const proxy = createServer((client) => {
     const backend = connect(primary.port, '127.0.0.1').on('error', () => client.destroy());
@@ -113,7 +114,8 @@ it.each([
     const issued = authority.issue(name, { hosts });
     writeFileSync(cert, issued.cert);
     writeFileSync(key, issued.key);
-    const [tlsPort, busPort] = [await freePort(), await freePort()];
+    const tlsPort = await freePort();
+    const busPort = await freePort();
     const redis = await startRedis(
       ...`--cluster-enabled yes --cluster-port ${busPort} --cluster-announce-ip 127.0.0.1`.split(' '),
       ...`--tls-port ${tlsPort} --cluster-announce-port ${tlsPort} --tls-auth-clients no`.split(' '),

@@ -151,7 +151,7 @@ class SqliteEngine implements DatabaseEngine {
 
   async close(): Promise<void> {
     await this.#log?.close();
-    // SQLite deletes the write-ahead log when its last connection closes, which is no loss.
+    // SQLite deletes the write-ahead log when its last connection closes, and no data is lost.
     this.#presence = undefined;
     this.#reader?.close();
     this.#writer.close();

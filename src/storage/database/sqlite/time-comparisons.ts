@@ -90,7 +90,7 @@ function comparedColumnsOf(outline: string): Set<string> {
     reading
       .replaceAll(columnInParentheses, ' $1 ')
       .replaceAll(/ {2,}/g, ' ')
-      // An assignment is no comparison.
+      // An assignment is not a comparison.
       .replaceAll(/(\bset|(?<=\bset\b.*),) ?\w+ ?= ?§/g, '$1'),
   );
 

@@ -40,7 +40,7 @@ export function newAddressAcceptance(shop): void {
     );
   });
 
-  it('leaves those who are to stay with their address and links, whoever has booked for them', async () => {
+  it('keeps the address and links of unticked relatives, regardless of who booked for them', async () => {
     const { barber, ann, links } = await family('lee@shared.example', ['Joe Lee', 'Tim Lee']);
     await ann.reserve({
       service_ids: [1],

@@ -12,7 +12,7 @@ import { dropHold } from './holds.ts';
 
 /**
  * A confirmed visit with all the awaited services ends its customer's wait for that day, and withdraws their
- * open offer. Pass a changed visit's former state as `before`: whoever waited despite that visit waits on.
+ * open offer. Pass a changed visit's former state as `before`: a wait that began despite it continues.
  */
 export async function endWaitsServedBy(
   tx: BookingTransaction,
