@@ -6,6 +6,7 @@ import { nestedCommentRefusalOf, ternSeparator } from './comments.ts';
 import { formerReadingOf } from './earlier-histories/former-reading.ts';
 import { supersededChecksumsOf } from './earlier-histories/former-splitting.ts';
 import { decodeFileText } from './file-text.ts';
+import { isolationRefusalOf } from './isolation.ts';
 import { migrationFolderLayoutOf } from './layout.ts';
 import type {
   AnyTables,
@@ -53,7 +54,7 @@ export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migratio
       ...identity,
       ...fileHashesOf(bytes),
       refusal: identity.refusal ?? placeholderRefusalOf(identity, script, text),
-      postgresRefusal: nestedCommentRefusalOf(script, text),
+      postgresRefusal: nestedCommentRefusalOf(script, text) ?? isolationRefusalOf(identity, script, text),
       folder: shared,
     };
     const { replaces = [], ...options } = parseMigrationScript({ script, text }, file);

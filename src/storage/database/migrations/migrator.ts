@@ -19,6 +19,7 @@ import {
   unrecordedMigrations,
 } from './history.ts';
 import { dropInvalidIndex } from './invalid-index.ts';
+import { choosesTransactionMode } from './isolation.ts';
 import {
   type AnyTables,
   type MigrationStep,
@@ -40,7 +41,6 @@ import {
 } from './other-tools.ts';
 import { type MigrationPlan, migrationPlanOf } from './plan.ts';
 import { isMarkedToRun, pendingRefusalOf, sqliteRefusalOf, sqlStatementsOf } from './refusals.ts';
-import { choosesTransactionMode } from './script.ts';
 
 type Tx = Transaction<AnyTables>;
 
@@ -253,12 +253,8 @@ export class Migrator {
       system === 'postgresql' && step.origin !== undefined && !(await isCurrentSchemaPublic(db));
     if (typeof step.up === 'function') await step.up(tx);
     for (const source of sqlStatementsOf(step)) {
-      if (origin !== undefined && choosesTransactionMode(source)) {
-        this.#options.warn(
-          `${origin.file} runs in the transaction of a migration, without its "${source}".`,
-        );
-        continue;
-      }
+      // A file in which this could change the result has been refused.
+      if (origin !== undefined && choosesTransactionMode(source)) continue;
 
       let text = expandTypePlaceholders(isRelocated ? stripPublicSchemaQualifier(source) : source, system);
       if (step.transaction !== false && / index concurrently /.test(stripSqlLiteralsAndComments(text))) {

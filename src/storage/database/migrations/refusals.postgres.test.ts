@@ -75,6 +75,34 @@ test('refuses a nested comment on PostgreSQL only, and names its line', async ()
   ).toBe(1);
 });
 
+describe('a file that sets the isolation level', () => {
+  const serializable = 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE';
+
+  test.each([
+    `BEGIN;\n-- One snapshot.\n${serializable};\n${ups};\nCOMMIT;`,
+    `\r\n\r\nBEGIN ISOLATION LEVEL REPEATABLE READ;\r\nCREATE TABLE u AS SELECT * FROM t;`,
+  ])('is refused on PostgreSQL while it is pending, if it uses rows: %j', async (text) => {
+    const migrations = read({ '1.sql': create, '2.sql': text });
+    const { place } = await removeAfterTest(newPostgres());
+    await expect(open(place, migrations)).rejects.toThrow('2.sql sets an isolation level on line 3');
+
+    await open(place, read({ '1.sql': create, '2.sql': `-- holdfast: run\n${text}` }));
+    expect((await open(place, migrations)).warnings).toEqual([]);
+    expect(await (await open(memory, migrations)).schemaVersion('test')).toBe(2);
+  });
+
+  test.each([
+    `${serializable}; ${create}; CREATE VIEW v AS SELECT * FROM t;`,
+    `BEGIN ISOLATION LEVEL READ COMMITTED; ${create}; ${ups};`,
+  ])('is applied if the level changes nothing: %s', async (text) => {
+    const { place } = await removeAfterTest(newPostgres());
+    const db = await open(place, read({ '1.sql': text }));
+
+    expect(await selectRows(db, 'SELECT * FROM t')).toEqual([]);
+    expect(db.warnings).toEqual([]);
+  });
+});
+
 test.each([
   ['SQLite', newSqlite],
   ['PostgreSQL', newPostgres],

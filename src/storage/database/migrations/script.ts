@@ -57,12 +57,6 @@ const asMigrationStatements = (written: readonly string[]): string[] =>
     .filter((each) => !transactionControl.test(stripSqlLiteralsAndComments(each)))
     .map(withLocalSetting);
 
-/** Whether a statement chooses how a transaction begins, which is too late within that of a migration. */
-export const choosesTransactionMode = (statement: string): boolean =>
-  /^(begin|start transaction|set (local )?transaction isolation) /.test(
-    stripSqlLiteralsAndComments(statement),
-  );
-
 /**
  * Turns SET into SET LOCAL. Other tools close their connection after a migration, but here it is reused to
  * serve requests.
