@@ -1,24 +1,18 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ServiceDefinition } from '../../application/service/index.ts';
-import { HoldfastError, ignore, must } from '../../foundation/std/index.ts';
+import { ignore, must } from '../../foundation/std/index.ts';
 import { enableTypeScript } from '../../foundation/typescript/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import type { CoordinatorThreadConfig } from '../gateway/coordinator/wire.ts';
+import { exportedServiceOf } from '../module/definition.ts';
 
 /** Imports a service's module, relative to the config's folder. Routes and callers use the config's name. */
 export async function loadServiceDefinition(spec: ProcessSpec, folder: string): Promise<ServiceDefinition> {
   const file = resolve(folder, must(spec.program?.module, 'the module of a service'));
   enableTypeScript();
 
-  const { default: definition } = (await import(pathToFileURL(file).href)) as {
-    default?: ServiceDefinition;
-  };
-  if (typeof definition === 'object' && typeof definition?.name === 'string') {
-    return { ...definition, name: spec.service };
-  }
-  const text = `${file} exports no service. Write: export default defineService({ ... })`;
-  throw new HoldfastError('failed_precondition', text);
+  return exportedServiceOf(await import(pathToFileURL(file).href), file, spec.service);
 }
 
 /** Defines the gateway's transaction coordinator, whose modules are relative to the config's folder. */
