@@ -9,6 +9,7 @@ export { areCallers } from './callers.ts';
 export { clientAddressFromGateway, unmappedAddress } from './client-address.ts';
 export { recognizeAcrossCopies } from './copies.ts';
 export { type Core, drive } from './core.ts';
+export { csvFormulaStartSource } from './csv.ts';
 export { describeError, stackOf } from './describe-error.ts';
 export {
   type CodeMeaning,

@@ -6,6 +6,7 @@ export {
   ByteReader,
   ByteWriter,
   type Core,
+  csvFormulaStartSource,
   describeError,
   doublingMs,
   drive,

@@ -5,9 +5,8 @@ import { setTimeout } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { describeError } from 'holdfast/std';
+import { csvFormulaStartSource, describeError } from 'holdfast/std';
 import { z } from 'zod';
-import { csvFormulaStartSource } from '../contracts/files/csv.ts';
 import { appointmentStates } from '../contracts/states.ts';
 import {
   type EtlProgressLine,

@@ -1,9 +1,5 @@
-/**
- * Matches the start of a cell that a spreadsheet would evaluate as a formula. A leading apostrophe prevents
- * that. Some East Asian editions also evaluate the full-width signs. The warehouse's SQL needs the pattern as
- * a string, because a build may rewrite a literal with `\u` escapes, which DuckDB cannot read.
- */
-export const csvFormulaStartSource = '^(\\s*[=+\\-@＝＋－＠]|[\\t\\r\\n])';
+import { csvFormulaStartSource } from 'holdfast/std';
+
 export const csvFormulaStartPattern = new RegExp(csvFormulaStartSource);
 
 /** Some spreadsheets split at any of these separators, which would start a new cell inside a name. */
