@@ -1,6 +1,9 @@
 /** Returns the pause after `earlierCount` pauses: `firstMs`, doubled each time, and at most `maxMs`. */
-export const doublingMs = (firstMs: number, earlierCount: number, maxMs: number): number =>
-  Math.min(firstMs * 2 ** earlierCount, maxMs);
+export const doublingMs = (
+  firstMs: number,
+  earlierCount: number,
+  maxMs = Number.POSITIVE_INFINITY,
+): number => Math.min(firstMs * 2 ** earlierCount, maxMs);
 
 /**
  * Reads the value of a Retry-After header (RFC 9110, 10.2.3). A date counts from `wallMs`, which should be

@@ -1,4 +1,5 @@
 import { after, type Clock, type Host } from '../../foundation/host/index.ts';
+import { doublingMs } from '../../foundation/std/index.ts';
 import { currentContext } from '../../network/calls/index.ts';
 import { isTransientFailure } from './errors.ts';
 import { limits } from './limits.ts';
@@ -21,7 +22,8 @@ export async function withRetries<T>(
   const outageEndMs = retryDeadlineMs(clock);
   const conflictEndMs = retryDeadlineMs(clock, limits.retryMsMax);
 
-  for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, limits.backoffMsMax)) {
+  for (let failures = 0; ; failures++) {
+    const backoffMs = doublingMs(1, failures, limits.backoffMsMax);
     try {
       return await attempt();
     } catch (error) {

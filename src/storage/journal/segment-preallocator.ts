@@ -1,5 +1,6 @@
 import type { Clock, DiskFailure, Timer } from '../../foundation/host/index.ts';
 import type { Observe } from '../../foundation/std/index.ts';
+import { doublingMs } from '../../foundation/std/index.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { JournalLocation } from './place.ts';
@@ -28,7 +29,7 @@ export class SegmentPreallocator {
   /** A disk operation is in flight. It is false while waiting to retry on a full disk. */
   #isInProgress = false;
   #retry: Timer | undefined;
-  #retryMs: number = limits.fullRetryMs;
+  #retryCount = 0;
   #full = false;
   /**
    * Whether the last segment was shrunk to fit its assigned records. The next segment can then be taken only
@@ -148,7 +149,7 @@ export class SegmentPreallocator {
       return;
     }
     this.#isShrunk = false;
-    this.#retryMs = limits.fullRetryMs;
+    this.#retryCount = 0;
     if (this.#full) this.#options.observe({ type: 'room' });
     this.#full = false;
     this.#options.ready();
@@ -160,11 +161,12 @@ export class SegmentPreallocator {
     this.#full = true;
     if (!wasFull) this.#options.observe({ type: 'full' });
     if (this.#stopped || this.#yields) return;
-    this.#retry = this.#options.clock.setTimer(this.#retryMs, () => {
+    const retryMs = doublingMs(limits.fullRetryMs, this.#retryCount, limits.fullRetryMsMax);
+    this.#retry = this.#options.clock.setTimer(retryMs, () => {
       this.#retry = undefined;
       this.#make(segment);
     });
-    this.#retryMs = Math.min(this.#retryMs * 2, limits.fullRetryMsMax);
+    this.#retryCount += 1;
   }
 }
 

@@ -1,10 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
-import { HoldfastError } from 'holdfast/std';
+import { doublingMs, HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 
 /** Retries a step on transient failures, so the step must be idempotent. */
 export async function retryTransient<Result>(step: () => Promise<Result>): Promise<Result> {
-  for (let pauseMs: number = limits.pauseFirstMs; ; pauseMs *= 2) {
+  for (let failures = 0; ; failures++) {
+    const pauseMs = doublingMs(limits.pauseFirstMs, failures);
     try {
       return await step();
     } catch (error) {

@@ -1,5 +1,5 @@
 import { decodeOutput } from '../../../foundation/schema/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { doublingMs, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Binding } from '../contract.ts';
 import { type CalledApi, errorFromResponse } from '../errors.ts';
 import { streamLimits } from '../limits.ts';
@@ -66,7 +66,7 @@ export async function* readOperationStream(
       cancel();
     }
 
-    await pause(streamLimits.backoffMs * 2 ** failures);
+    await pause(doublingMs(streamLimits.backoffMs, failures));
     failures += 1;
   }
 }

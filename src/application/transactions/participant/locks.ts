@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 import { after, type Clock } from '../../../foundation/host/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { doublingMs, HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type AnyTables,
   bookkeeping,
@@ -180,12 +180,11 @@ export class ParticipantLocks implements Guard {
   async #waitForRelease(locks: readonly Lock[], endMs: number): Promise<void> {
     const holders = new Set(locks.map(({ id }) => id));
     let held = locks;
-    let pauseMs = 2;
 
-    while (held.length > 0) {
+    for (let polls = 0; held.length > 0; polls++) {
+      const pauseMs = doublingMs(2, polls, limits.lockPollMsMax);
       if (this.#clock.nowMs() + pauseMs >= endMs) throw new Locked(held);
       await after(this.#clock, pauseMs);
-      pauseMs = Math.min(2 * pauseMs, limits.lockPollMsMax);
 
       const keys = held.map(({ key }) => key);
       const found = await this.#find(this.#plain, keys);

@@ -1,14 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { type MessageEvent, responseIdOf } from '../../../foundation/host/index.ts';
-import { describeError, HoldfastError, jsonOrUndefined } from '../../../foundation/std/index.ts';
+import {
+  describeError,
+  HoldfastError,
+  jsonOrUndefined,
+  shellQuote,
+} from '../../../foundation/std/index.ts';
 import type { ExperimentRequest, ExperimentResponse } from '../../../operations/topology/index.ts';
 import { limits } from './limits.ts';
 import type { Exchange } from './wire.ts';
 
 /** The box that stands for the reader. */
 export const visitorBoxName = 'You';
-
-const shellQuoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
 const headersOf = ({ headers, body }: ExperimentRequest): Record<string, string> => ({
   ...headers,
@@ -20,11 +23,11 @@ export function curlCommandOf(request: ExperimentRequest): string {
   const words = ['curl'];
 
   if (method !== 'GET') words.push('-X', method);
-  words.push(shellQuoted(url));
+  words.push(shellQuote(url));
   for (const [name, value] of Object.entries(headersOf(request))) {
-    words.push('-H', shellQuoted(`${name}: ${value}`));
+    words.push('-H', shellQuote(`${name}: ${value}`));
   }
-  if (body !== undefined) words.push('-d', shellQuoted(JSON.stringify(body)));
+  if (body !== undefined) words.push('-d', shellQuote(JSON.stringify(body)));
   return words.join(' ');
 }
 

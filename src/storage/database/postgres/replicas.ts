@@ -1,4 +1,5 @@
 import { after, type Clock } from '../../../foundation/host/index.ts';
+import { doublingMs } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
@@ -126,7 +127,8 @@ export class ReadReplicaSelector {
     let connection: PostgresConnection | undefined;
     try {
       connection = await server.acquire({ waitMs: limits.connectTimeoutMs });
-      for (let pauseMs = 0; connection.replayedLsn < lsn; pauseMs = 2 * pauseMs || 1) {
+      for (let polls = 0; connection.replayedLsn < lsn; polls++) {
+        const pauseMs = polls === 0 ? 0 : doublingMs(1, polls - 1);
         const leftMs = endMs - this.#clock.nowMs();
         if (pauseMs > 0 && leftMs <= 0) break;
         if (pauseMs >= limits.walFlushPauseMs) this.#flushPrimary(lsn);

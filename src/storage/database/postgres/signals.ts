@@ -1,5 +1,5 @@
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
-import { ignore } from '../../../foundation/std/index.ts';
+import { doublingMs, ignore } from '../../../foundation/std/index.ts';
 import type { CrossInstanceNotifier } from '../engine.ts';
 import { limits } from '../limits.ts';
 import type { PostgresHostGroup } from './cluster.ts';
@@ -64,7 +64,7 @@ export class PostgresCrossInstanceNotifier implements CrossInstanceNotifier {
 
   async #sendAll(): Promise<void> {
     this.#isSending = true;
-    let pauseMs: number = limits.signalMs;
+    let sentCount = 0;
 
     // The loop also visits topics that are added while it runs.
     for (const topic of this.#unsent) {
@@ -72,8 +72,8 @@ export class PostgresCrossInstanceNotifier implements CrossInstanceNotifier {
       const statement = { sql: 'SELECT pg_notify($1, $2)', parameters: [channel, topic] };
       const options = { timeoutMs: limits.connectTimeoutMs, isRetried: true };
       await this.#onPrimary((connection) => connection.query(statement, options)).catch(ignore);
-      await after(this.#clock, pauseMs);
-      pauseMs = Math.min(2 * pauseMs, limits.signalMsMax);
+      await after(this.#clock, doublingMs(limits.signalMs, sentCount, limits.signalMsMax));
+      sentCount += 1;
     }
 
     this.#isSending = false;

@@ -2,7 +2,7 @@ import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
-import { describeError } from '../../../foundation/std/index.ts';
+import { describeError, doublingMs } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type {
   BeginTransactionOptions,
@@ -280,7 +280,8 @@ class SqliteEngine implements DatabaseEngine {
 
   /** Retries while another process writes. SQLite's own busy timeout would block the event loop. */
   async #whenFree<T>(work: () => T | Promise<T>, endMs = this.#clock.nowMs() + limits.busyMs): Promise<T> {
-    for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, limits.backoffMsMax / 2)) {
+    for (let failures = 0; ; failures++) {
+      const pauseMs = doublingMs(1, failures, limits.backoffMsMax / 2);
       try {
         return await work();
       } catch (error) {

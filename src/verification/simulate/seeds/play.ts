@@ -1,3 +1,4 @@
+import { doublingMs } from '../../../foundation/std/index.ts';
 import { limits } from '../primitives/limits.ts';
 import { isFatalSimulationError, type SimulationRun } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -75,13 +76,13 @@ async function settle(
   world.faultsUntilMs = 0;
   world.onPoint = undefined;
 
-  for (let pauseMs: number = limits.quietMs; ; pauseMs *= 2) {
+  for (let failures = 0; ; failures++) {
     try {
       return await check();
     } catch (error) {
       if (world.nowMs >= endMs - 1) throw error;
     }
-    await client.sleep(Math.min(pauseMs, endMs - world.nowMs));
+    await client.sleep(doublingMs(limits.quietMs, failures, endMs - world.nowMs));
     await untilIdle(run, endMs, true);
   }
 }

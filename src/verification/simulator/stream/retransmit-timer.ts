@@ -1,3 +1,4 @@
+import { doublingMs } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { ScheduledEvent } from '../timeline.ts';
 import type { TcpEndpointDependencies } from './wire.ts';
@@ -13,7 +14,7 @@ export class RetransmitTimer {
    */
   #timer: ScheduledEvent | undefined;
   #waiting = false;
-  #waitMs: number = limits.retransmitMsMin;
+  #timeouts = 0;
   #dueMs = 0;
   #heardMs = 0;
 
@@ -21,6 +22,10 @@ export class RetransmitTimer {
     this.#wire = wire;
     this.#tryAgain = tryAgain;
     this.#giveUp = giveUp;
+  }
+
+  get #waitMs(): number {
+    return doublingMs(limits.retransmitMsMin, this.#timeouts, limits.retransmitMsMax);
   }
 
   /** Starts waiting for an acknowledgement. */
@@ -39,7 +44,7 @@ export class RetransmitTimer {
 
   /** Some or all of the awaited acknowledgements have arrived. */
   progress(stillWaiting: boolean): void {
-    this.#waitMs = limits.retransmitMsMin;
+    this.#timeouts = 0;
     this.#dueMs = this.#wire.nowMs() + this.#waitMs;
     this.#waiting = stillWaiting;
   }
@@ -63,7 +68,7 @@ export class RetransmitTimer {
       this.#giveUp();
     } else {
       this.#tryAgain();
-      this.#waitMs = Math.min(this.#waitMs * 2, limits.retransmitMsMax);
+      this.#timeouts += 1;
       this.#dueMs = nowMs + this.#waitMs;
       this.#arm(this.#waitMs);
     }

@@ -1,3 +1,4 @@
+import { doublingMs } from 'holdfast/std';
 import { limits } from '../foundation/limits.ts';
 import { errorCodeOf } from '../foundation/problems.ts';
 import { chatApi } from '../session/clients.ts';
@@ -20,7 +21,7 @@ export class ChatConnection {
   readonly #options: ConnectionOptions;
   #socket: WebSocket | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #delayMs: number = limits.reconnectMs;
+  #failures = 0;
   #isClosed = false;
 
   constructor(options: ConnectionOptions) {
@@ -40,16 +41,17 @@ export class ChatConnection {
 
   /** Reconnects immediately, because a dead connection would take minutes to time out. */
   readonly #restart = (): void => {
-    this.#delayMs = limits.reconnectMs;
+    this.#failures = 0;
     this.drop();
   };
 
   drop(): void {
     this.#disconnect();
     this.#options.lost();
+    const delayMs = doublingMs(limits.reconnectMs, this.#failures, limits.reconnectMsMax);
     // Jitter keeps clients from reconnecting all at once after an instance fails.
-    this.#timer = setTimeout(() => void this.#connect(), this.#delayMs * (0.5 + Math.random() / 2));
-    this.#delayMs = Math.min(limits.reconnectMsMax, this.#delayMs * 2);
+    this.#timer = setTimeout(() => void this.#connect(), delayMs * (0.5 + Math.random() / 2));
+    this.#failures += 1;
   }
 
   close(): void {
@@ -89,7 +91,7 @@ export class ChatConnection {
     socket.onmessage = ({ data }) => {
       const frame: ChatServerFrame = JSON.parse(data);
       // The reconnect delay is reset only by a normal frame, so that a rejected client keeps backing off.
-      if (frame.type !== 'error') this.#delayMs = limits.reconnectMs;
+      if (frame.type !== 'error') this.#failures = 0;
       this.#options.received(frame);
     };
     // A socket that this side has closed still emits `close`, but no `open` or `message`.

@@ -3,6 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { doublingMs } from '../../../../foundation/std/index.ts';
 import type { BindMount, FakeDockerImage } from './images.ts';
 import type { BridgeNetwork } from './network.ts';
 import { ContainerSandbox, exitCodeOf, type SandboxProcess } from './sandbox.ts';
@@ -54,7 +55,7 @@ export class FakeDockerContainer extends EventEmitter {
   attached: Duplex | undefined;
   #sandbox: ContainerSandbox | undefined;
   #isStoppedByUser = false;
-  #backoffMs = 0;
+  #quickRestarts = 0;
   #restart: NodeJS.Timeout | undefined;
 
   constructor(name: string, config: DockerApiBody, around: FakeContainerDependencies) {
@@ -175,8 +176,9 @@ export class FakeDockerContainer extends EventEmitter {
     this.state = restarts && !this.#isStoppedByUser ? 'restarting' : 'exited';
     if (this.state === 'restarting') {
       this.restartCount++;
-      this.#backoffMs = ranMs >= 10_000 ? 100 : Math.min(this.#backoffMs * 2 || 100, 60_000);
-      this.#restart = setTimeout(() => this.#run(), this.#backoffMs);
+      if (ranMs >= 10_000) this.#quickRestarts = 0;
+      this.#restart = setTimeout(() => this.#run(), doublingMs(100, this.#quickRestarts, 60_000));
+      this.#quickRestarts += 1;
     }
     this.emit('exit');
   }

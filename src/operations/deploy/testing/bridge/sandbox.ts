@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
+import { shellQuote } from '../../../../foundation/std/index.ts';
 import type { BindMount, FakeDockerImage } from './images.ts';
 import { bridgeGatewayAddress } from './network.ts';
 
@@ -22,8 +23,6 @@ export interface ContainerSandboxSpec {
 }
 
 export type SandboxProcess = ChildProcessWithoutNullStreams;
-
-const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 /** Resolves to the exit code as Docker reports it, once all output is read. */
 export async function exitCodeOf(child: SandboxProcess): Promise<number> {
@@ -120,14 +119,14 @@ export class ContainerSandbox {
 
 function rootScript({ root, hostname, account, mounts, tmpfs }: ContainerSandboxSpec): string {
   const bind = ({ source, target, isWritable }: BindMount): string => {
-    const to = quote(`.${target}`);
+    const to = shellQuote(`.${target}`);
     const make = fs.statSync(source).isDirectory() ? `mkdir -p ${to}` : `install -D /dev/null ${to}`;
-    return `[ -e ${to} ] || ${make}; mount --bind -o ${isWritable ? 'rw' : 'ro'} ${quote(source)} ${to}`;
+    return `[ -e ${to} ] || ${make}; mount --bind -o ${isWritable ? 'rw' : 'ro'} ${shellQuote(source)} ${to}`;
   };
   const devices = ['null', 'zero', 'random', 'urandom'].map((name) => `/dev/${name}`);
   const system = ['/usr', '/etc/alternatives', '/etc/ld.so.cache', ...devices];
-  return `mount -t tmpfs -o mode=755 root ${quote(root)}
-    cd ${quote(root)}
+  return `mount -t tmpfs -o mode=755 root ${shellQuote(root)}
+    cd ${shellQuote(root)}
     mkdir etc proc dev tmp
     cp -P /bin /sbin /lib* .
     ln -s /proc/self/fd dev/fd
@@ -137,7 +136,7 @@ function rootScript({ root, hostname, account, mounts, tmpfs }: ContainerSandbox
     printf 'nameserver ${bridgeGatewayAddress}\\noptions ndots:0\\n' > etc/resolv.conf
     hostname ${hostname}
     mount -t proc proc proc
-    ${['/dev/shm', ...tmpfs].map((path) => `mount --mkdir -t tmpfs tmp ${quote(`.${path}`)}`).join('\n')}
+    ${['/dev/shm', ...tmpfs].map((path) => `mount --mkdir -t tmpfs tmp ${shellQuote(`.${path}`)}`).join('\n')}
     ${[...system.map((path) => ({ source: path, target: path })), ...mounts].map(bind).join('\n')}
     mount -o remount,bind,ro .
     exec chroot . sh -c 'echo >&3; exec "$@" 3>&-' - "$@"`;

@@ -1,3 +1,4 @@
+import { doublingMs } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { versionOf } from '../data/record.ts';
 import type { Ledger } from '../durable/ledger.ts';
@@ -17,7 +18,7 @@ export class Collector {
   readonly #warnAtMs = new Map<string, number>();
   /** When collection counts as stuck. Undefined while there are no tombstones. */
   #stuckAtMs: number | undefined;
-  #patienceMs: number = limits.nudgeMs;
+  #nudges = 0;
 
   constructor(parts: CollectorParts) {
     this.#parts = parts;
@@ -32,7 +33,7 @@ export class Collector {
 
     if (state.advanceStable()) {
       delivery.log.trim(state.claims.stable);
-      this.#patienceMs = limits.nudgeMs;
+      this.#nudges = 0;
       this.#stuckAtMs = undefined;
     }
     if (this.#isTombstoneAwaited()) return;
@@ -48,13 +49,13 @@ export class Collector {
   isStuck(nowMs: number): boolean {
     const { ledger, view } = this.#parts;
     if (ledger.state.table.tombstones === 0) this.#stuckAtMs = undefined;
-    else this.#stuckAtMs ??= nowMs + this.#patienceMs;
+    else this.#stuckAtMs ??= nowMs + doublingMs(limits.nudgeMs, this.#nudges, limits.nudgeMsMax);
     if (this.#stuckAtMs === undefined || nowMs < this.#stuckAtMs) return false;
 
     this.#stuckAtMs = undefined;
     if (view.absent(nowMs).length > 0) return false;
 
-    this.#patienceMs = Math.min(2 * this.#patienceMs, limits.nudgeMsMax);
+    this.#nudges += 1;
     return true;
   }
 

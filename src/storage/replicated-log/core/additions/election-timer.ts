@@ -1,4 +1,5 @@
 import type { Prng } from '../../../../foundation/std/index.ts';
+import { doublingMs } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import type { ElectionTimer } from '../raft/hooks.ts';
 import type { RaftPersistentState } from '../raft/persistent-state.ts';
@@ -29,7 +30,7 @@ export class RankedElectionTimer implements ElectionTimer {
   reset(nowMs: number): void {
     const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs } = limits;
     const doublings = Math.min(Math.max(0, this.#elections - candidaciesAtOnce), candidacyDoublingsMax);
-    this.#atMs = nowMs + (electionMs + this.#turnMs(electionStepMs)) * 2 ** doublings;
+    this.#atMs = nowMs + doublingMs(electionMs + this.#turnMs(electionStepMs), doublings);
   }
 
   stop(): void {
