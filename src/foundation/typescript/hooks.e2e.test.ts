@@ -248,6 +248,25 @@ describe('syntax', () => {
     expect(run()).toBe('7');
   });
 
+  it('refuses a file whose tsconfig extends a missing package, unless Node can run the file', () => {
+    const main = `class Model { get id() { return 7; } }
+      class User extends Model { id!: number; }
+      console.log(new User().id);`;
+    const { run, write } = createTestProject({
+      'package.json': { type: 'module' },
+      'tsconfig.json': { extends: 'base/tsconfig.json', compilerOptions: { target: 'ES2021' } },
+      'row.ts': 'export {};',
+      'main.ts': `import './row.ts';\n${main}`,
+    });
+    expect(run()).toBe('undefined');
+
+    write('main.ts', `import './row';\n${main}`);
+    expect(run()).toContain('main.ts needs the settings of its tsconfig');
+
+    write('node_modules/base/tsconfig.json', {});
+    expect(run()).toBe('7');
+  });
+
   it('gives the lines of the source in a stack trace and in a syntax error', () => {
     const { run, write, folder } = createTestProject({
       'main.ts': "enum A { b, c }\n\ninterface D {}\nthrow new Error('here');",

@@ -11,6 +11,8 @@ interface Project {
   readonly references: readonly string[];
   readonly includes: (file: string) => boolean;
   readonly targetsOf: (specifier: string) => string[];
+  /** Why the tsconfig cannot be read. The project then has no settings. */
+  readonly problem: string | undefined;
 }
 
 const nearest = new Map<string, string | undefined>();
@@ -47,6 +49,13 @@ export function emitsCommonJs(file: string): boolean {
   return /^(commonjs|node)/i.test(compilerOptionsOf(file).module ?? '');
 }
 
+/** Returns why the file's tsconfig cannot be read, as when it extends a package that is not installed. */
+export function tsconfigProblemOf(file: string): string | undefined {
+  const tsconfig = nearestTsconfig(dirname(file));
+  if (tsconfig === undefined || !maySet(tsconfig, /"extends"/)) return undefined;
+  return projectOf(file, tsconfig).problem;
+}
+
 function nearestTsconfig(folder: string): string | undefined {
   if (nearest.has(folder)) return nearest.get(folder);
 
@@ -81,7 +90,7 @@ function readProject(path: string): Project {
   if (known !== undefined) return known;
 
   const library: typeof GetTsconfig = createRequire(import.meta.url)('get-tsconfig');
-  const config = parse(library, path);
+  const { config, problem } = parse(library, path);
   const matchFile = library.createFilesMatcher({ path, config });
   const project: Project = {
     options: config.compilerOptions ?? {},
@@ -90,22 +99,21 @@ function readProject(path: string): Project {
     ),
     includes: (file) => matchFile(file) !== undefined,
     targetsOf: library.createPathsMatcher({ path, config }) ?? (() => []),
+    problem,
   };
   projects.set(path, project);
   return project;
 }
 
-/**
- * Parses a tsconfig, and ignores it if that fails. A base such as `@tsconfig/node24` is a dev dependency,
- * which a production installation lacks.
- */
-function parse(library: typeof GetTsconfig, path: string): GetTsconfig.TsConfigJsonResolved {
+/** A base such as `@tsconfig/node24` is often a dev dependency, which a production installation lacks. */
+function parse(
+  library: typeof GetTsconfig,
+  path: string,
+): { config: GetTsconfig.TsConfigJsonResolved; problem?: string } {
   try {
-    return library.parseTsconfig(path);
+    return { config: library.parseTsconfig(path) };
   } catch (cause) {
-    const problem = `${path} cannot be read, and its settings are ignored: ${(cause as Error).message}`;
-    process.emitWarning(`${problem} If it extends a package, list that under "dependencies".`);
-    return {};
+    return { config: {}, problem: `${path} cannot be read: ${(cause as Error).message}` };
   }
 }
 
