@@ -1,6 +1,6 @@
 /**
- * On PostgreSQL a migration runs at READ COMMITTED. At a higher level, taking the migration lock would take the
- * snapshot, and the file would miss the rows that are committed before its own LOCK TABLE or trigger.
+ * On PostgreSQL a migration runs at READ COMMITTED. At a higher level, taking the migration lock would take
+ * the snapshot, and the file would miss the rows that are committed before its own LOCK TABLE or trigger.
  */
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { MigrationFileIdentity } from './list.ts';
@@ -43,6 +43,7 @@ export function isolationRefusalOf(
   const line = text.slice(0, endOffset).split('\n').length;
   return (
     `sets an isolation level on line ${line}, but a migration runs at READ COMMITTED: use LOCK TABLE in ` +
-    `its place to keep writers out. If a database has applied it, or nothing writes meanwhile, ${runRemedyOf(file)}`
+    'its place to keep writers out. If a database has applied it, or nothing writes meanwhile, ' +
+    runRemedyOf(file)
   );
 }
