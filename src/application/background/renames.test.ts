@@ -57,6 +57,15 @@ it.each([
   expect(await notesOf(app)).toEqual(['new 2', 'old 1']);
 });
 
+it('offers the name of every consumer that is gone, and picks none', async () => {
+  await using app = await startServices([shop({ consumers: { ...tally('audit'), ...tally('old') } })]);
+  await sell(app, 1);
+
+  await expect(release(app, { consumers: tally('new') })).rejects.toThrow(
+    "formerName: 'audit' or formerName: 'old'",
+  );
+});
+
 it('starts a consumer that is declared new from the oldest event, and then needs no marker', async () => {
   await using app = await startServices([shop({ consumers: tally('old') })]);
   await sell(app, 1);

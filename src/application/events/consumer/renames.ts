@@ -31,10 +31,13 @@ export async function checkConsumerRenames(
     const replaced = unclaimed.filter((row) => row.source === source).map(({ consumer }) => consumer);
     if (!isNew || isDeclaredNew || replaced.length === 0) continue;
 
+    // Only the developer knows which of them was renamed, and another one's position would repeat events.
+    const choices = replaced.map((consumer) => `formerName: '${consumer}'`).join(' or ');
+    const gone = `${replaced.join(' and ')} ${replaced.length === 1 ? 'is' : 'are'} gone`;
     throw new HoldfastError(
       'failed_precondition',
-      `The consumer ${currentName} has no position, and ${replaced.join(', ')} is gone. ` +
-        `If that is a rename, give it formerName: '${replaced[0]}', ` +
+      `The consumer ${currentName} has no position, and ${gone}. ` +
+        `If that is a rename, give it the old name with ${choices}, ` +
         `or it would handle the events of ${source} again. ` +
         `If it is new, give it formerName: '${currentName}'.`,
     );
