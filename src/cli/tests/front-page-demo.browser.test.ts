@@ -16,7 +16,7 @@ async function start(consoleConfig) {
   up?.child.kill('SIGTERM');
   await up?.exit;
 
-  const servers = `collector: false, console: ${consoleConfig}`;
+  const servers = `collector: { port: 0 }, console: ${consoleConfig}`;
   folder.write(
     'holdfast.config.ts',
     systemConfigText('barbershop', servers, { authen: 1, booking: 1, chat: 1 }),
@@ -100,6 +100,13 @@ it.each([
   await press(`Enter as ${role}`);
 
   await expect.poll(() => page.getByRole('banner').innerText()).toContain(entry);
+});
+
+it("the console lists a visitor's sign-in, but not the front page's polling of the demo", async () => {
+  await page.goto(new URL('/requests?service=authen', frontPage()).href);
+  await page.getByRole('link', { name: 'POST /rpc/demoLink' }).first().waitFor();
+
+  expect(await page.locator('main').innerText()).not.toContain('demoAccounts');
 });
 
 it('without a console, a later start names the mail folder, to which the page refers', async () => {

@@ -38,6 +38,8 @@ export interface ShowcaseContext {
   readonly clusterKey: string;
   /** The folder of the topology's logs and data. */
   readonly dataFolder: string;
+  /** Send these with a request that a page repeats by itself, so that the console does not list it. */
+  readonly pollingHeaders?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The ways into a system's demo data. */

@@ -18,11 +18,16 @@ const callAuthen = <Body>(
   { addressOf, clusterKey }: ShowcaseContext,
   operation: string,
   input?: object,
+  headers?: Readonly<Record<string, string>>,
 ): Promise<Body> =>
-  sendJsonRequest(addressOf('authen'), 'POST', `/rpc/${operation}`, input, { [keyHeader]: clusterKey });
+  sendJsonRequest(addressOf('authen'), 'POST', `/rpc/${operation}`, input, {
+    ...headers,
+    [keyHeader]: clusterKey,
+  });
 
 /** Only authen knows whether the shop is a demo. It lists no account of any other shop. */
-const demoAccountsOf = (context: ShowcaseContext): Promise<string[]> => callAuthen(context, 'demoAccounts');
+const demoAccountsOf = (context: ShowcaseContext): Promise<string[]> =>
+  callAuthen(context, 'demoAccounts', undefined, context.pollingHeaders);
 
 async function signInLinkOf(username: string, context: ShowcaseContext): Promise<URL> {
   const { url } = await callAuthen<{ url: string }>(context, 'demoLink', { username });

@@ -29,6 +29,7 @@ export function showcaseContextOf({ poller, clusterKey, dataFolder }: LocalTopol
   return {
     clusterKey,
     dataFolder,
+    pollingHeaders,
     addressOf(service) {
       const [first] = poller.processesOf(service);
       if (first === undefined) throw new HoldfastError('not_found', `This topology has no ${service}.`);
