@@ -33,6 +33,7 @@ export {
   userHeader,
 } from './headers.ts';
 export { Heap } from './heap.ts';
+export { InFlightMap } from './in-flight-map.ts';
 export { repeatedInterruptMs } from './interrupts.ts';
 export { exactJsonTextOf, jsonOrUndefined } from './json.ts';
 export { escapeMarkup } from './markup.ts';

@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import { assert, type Observe } from '../../foundation/std/index.ts';
+import { assert, InFlightMap, type Observe } from '../../foundation/std/index.ts';
 import type { FrameChannel, FrameChannelListener } from './channel.ts';
 import type { PeerIdentity } from './core/handshake-events.ts';
 import { LivenessMonitor } from './core/liveness.ts';
@@ -48,7 +48,7 @@ export class LinkSession implements FrameChannelListener, ServedRequestSession {
   readonly #requests: PendingRequests<Waiting>;
   readonly #streams: StreamMultiplexer;
   /** The peer's requests whose handlers want to know if they are abandoned, by id. */
-  readonly #watched = new Map<number, ServedLinkRequest>();
+  readonly #watched = new InFlightMap<number, ServedLinkRequest>();
   #sentMessages = 0;
   #receivedMessages = 0;
   #served = 0;
@@ -148,7 +148,7 @@ export class LinkSession implements FrameChannelListener, ServedRequestSession {
       done.done({ kind: 'down', mayHaveBeenDelivered: position <= this.#leftBytes });
     }
     this.#streams.drop(reason.message);
-    for (const request of this.#watched.values()) request.abandon();
+    for (const [, request] of this.#watched) request.abandon();
     this.#watched.clear();
   }
 

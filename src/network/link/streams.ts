@@ -1,4 +1,5 @@
 import type { Clock } from '../../foundation/host/index.ts';
+import { InFlightMap } from '../../foundation/std/index.ts';
 import type { FrameChannel } from './channel.ts';
 import { StreamFlowControl } from './core/flow.ts';
 import type { PeerIdentity } from './core/handshake-events.ts';
@@ -23,7 +24,7 @@ export class StreamMultiplexer implements StreamMultiplexerHooks {
   readonly link: Link;
   readonly payloadBytesMax: number;
   readonly #options: StreamMultiplexerOptions;
-  readonly #streams = new Map<number, MultiplexedLinkStream>();
+  readonly #streams = new InFlightMap<number, MultiplexedLinkStream>();
   #ready: MultiplexedLinkStream[] = [];
   #closing: (() => void)[] = [];
   #opened = 0;
@@ -83,7 +84,7 @@ export class StreamMultiplexer implements StreamMultiplexerHooks {
   /** Closes all streams because the link is down. */
   drop(reason: string): void {
     this.#ready = [];
-    for (const stream of [...this.#streams.values()]) stream.broke(reason);
+    for (const [, stream] of this.#streams) stream.broke(reason);
     this.#closeAll();
   }
 

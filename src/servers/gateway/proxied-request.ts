@@ -233,8 +233,8 @@ export class ProxiedRequest implements ForwardingObserver {
     const identity = this.#identity;
     if (identity === undefined) return;
 
-    this.#watched = { identity, hasBegun: () => forwarding.hasBegun, cut: () => this.#cut() };
-    this.#activeConfig.options.revocations.watch(this.#watched);
+    this.#watched = { hasBegun: () => forwarding.hasBegun, cut: () => this.#cut() };
+    this.#activeConfig.options.revocations.watch(this.#watched, identity);
   }
 
   #cut(): void {

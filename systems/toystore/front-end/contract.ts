@@ -13,7 +13,7 @@ const Quantity = z
   .min(1, wrongQuantity)
   .refine(Number.isInteger, wrongQuantity)
   .meta({ type: 'integer' })
-  .transform(countable);
+  .overwrite(countable);
 const QuantityInPath = z
   .string()
   .regex(/^0*[1-9]\d*$/, wrongQuantity)

@@ -162,7 +162,9 @@ export class UpstreamDriver implements Upstream {
     }
     const abort = () => this.cancel(call);
     signal.addEventListener('abort', abort, { once: true });
-    exchange.release = () => signal.removeEventListener('abort', abort);
+    // A function literal that is assigned to a property would be allocated in V8's old generation.
+    const release = () => signal.removeEventListener('abort', abort);
+    exchange.release = release;
     return true;
   }
 

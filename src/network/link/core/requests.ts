@@ -1,3 +1,5 @@
+import { InFlightMap } from '../../../foundation/std/index.ts';
+
 /** A request that is waiting for its response. */
 export interface PendingRequest<Done> {
   readonly done: Done;
@@ -11,12 +13,7 @@ export interface PendingRequest<Done> {
  * Invariant: each request is removed once, and so completed once.
  */
 export class PendingRequests<Done> {
-  /**
-   * Each entry is a wrapper that is cleared when its request is removed. V8 keeps a Map's old hash tables
-   * until a full garbage collection, so they would otherwise keep every finished request alive, which costs a
-   * fifth of a caller's time.
-   */
-  readonly #pending = new Map<number, { pending: PendingRequest<Done> | undefined }>();
+  readonly #pending = new InFlightMap<number, PendingRequest<Done>>();
   readonly #max: number;
   #last = 0;
 
@@ -35,19 +32,18 @@ export class PendingRequests<Done> {
   }
 
   add(id: number, pending: PendingRequest<Done>): void {
-    this.#pending.set(id, { pending });
+    this.#pending.set(id, pending);
   }
 
   take(id: number): PendingRequest<Done> | undefined {
-    const slot = this.#pending.get(id);
-    if (slot === undefined) return undefined;
-    const { pending } = slot;
-    slot.pending = undefined;
+    const pending = this.#pending.get(id);
     this.#pending.delete(id);
     return pending;
   }
 
   takeAll(): PendingRequest<Done>[] {
-    return [...this.#pending.keys()].flatMap((id) => this.take(id) ?? []);
+    const all = Array.from(this.#pending, ([, pending]) => pending);
+    this.#pending.clear();
+    return all;
   }
 }

@@ -116,11 +116,10 @@ function passOn(
   if (user === undefined) return;
 
   const response = {
-    identity: user.identity,
     hasBegun: () => stream.headersSent,
     cut: () => forwarded.refuse(errorOf(invalidTokenRefusal)),
   };
-  revocations.watch(response);
+  revocations.watch(response, user.identity);
   stream.once('close', () => revocations.forget(response));
 }
 

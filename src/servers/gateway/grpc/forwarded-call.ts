@@ -88,7 +88,7 @@ export class ForwardedGrpcCall extends Exchange {
       timeoutMs: Math.min(timeoutMs, callLimits.callTimeoutMsMax),
       attemptTimeoutMs: responseTimeoutMs,
     });
-    this.#cancel = () => upstream.cancel(call);
+    this.#cancel = upstream.cancel.bind(upstream, call);
     this.#client.stream.once('aborted', this.#cancel);
   }
 

@@ -1,11 +1,11 @@
 import type { Clock } from '../../../foundation/host/index.ts';
+import { InFlightMap } from '../../../foundation/std/index.ts';
 import { type Identity, RevokedUsers } from '../../../network/identity/index.ts';
 import { limits } from '../limits.ts';
 import type { RevocationStore } from './store.ts';
 
 /** A response, a stream or a WebSocket that a token has opened. */
 export interface OpenResponse {
-  readonly identity: Identity;
   hasBegun(): boolean;
   /** Ends it so that the client does not take it as complete. */
   cut(): void;
@@ -19,7 +19,7 @@ export class Revocations {
   readonly #clock: Clock;
   readonly #store: RevocationStore | undefined;
   readonly #workers: BroadcastChannel;
-  readonly #open = new Set<OpenResponse>();
+  readonly #open = new InFlightMap<OpenResponse, Identity>();
   #read: Promise<void> | undefined;
 
   /** `channel` is the name under which the gateway's workers tell each other. */
@@ -50,9 +50,9 @@ export class Revocations {
   }
 
   /** Cuts the response if its token is revoked before `forget` is called. */
-  watch(response: OpenResponse): void {
-    this.#open.add(response);
-    if (this.users.includes(response.identity)) this.#cutOnceBegun(response);
+  watch(response: OpenResponse, identity: Identity): void {
+    this.#open.set(response, identity);
+    if (this.users.includes(identity)) this.#cutOnceBegun(response);
   }
 
   forget(response: OpenResponse): void {
@@ -65,8 +65,8 @@ export class Revocations {
 
   readonly #apply = (user: string, untilMs: number): void => {
     this.users.add(user, untilMs);
-    for (const response of this.#open) {
-      if (response.identity.user !== user || !this.users.includes(response.identity)) continue;
+    for (const [response, identity] of this.#open) {
+      if (identity.user !== user || !this.users.includes(identity)) continue;
       if (response.hasBegun()) this.#cut(response);
       else this.#cutOnceBegun(response);
     }

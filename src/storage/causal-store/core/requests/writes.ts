@@ -1,3 +1,4 @@
+import { InFlightMap } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import type { RecordId, Write } from '../data/record.ts';
 import type { RecordApplyResult } from '../data/state.ts';
@@ -31,14 +32,14 @@ interface PendingWrite {
 export class Writes {
   readonly #parts: WritesParts;
   /** By the sequence of the record, and thus in the order of their deadlines. */
-  readonly #pending = new Map<number, PendingWrite>();
+  readonly #pending = new InFlightMap<number, PendingWrite>();
 
   constructor(parts: WritesParts) {
     this.#parts = parts;
   }
 
   get dueMs(): number {
-    return this.#pending.values().next().value?.dueMs ?? Number.POSITIVE_INFINITY;
+    return this.#pending.oldest?.dueMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** Appends the write to the journal. The replica has applied all that `token` names. */

@@ -1,3 +1,4 @@
+import { InFlightMap } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { commandRaftEntry } from '../../wire.ts';
 import type { ProposalResult, RaftProposal, RequestCorrelationHandle } from './effects.ts';
@@ -8,7 +9,7 @@ import type { AppliedCommand } from './requests.ts';
 export class PendingCommands {
   readonly #context: RaftContext;
   /** The waiting clients, by the index of their entry. */
-  readonly #requesters = new Map<number, RequestCorrelationHandle>();
+  readonly #requesters = new InFlightMap<number, RequestCorrelationHandle>();
   #bytes = 0;
 
   constructor(context: RaftContext) {
@@ -47,7 +48,7 @@ export class PendingCommands {
 
   /** Leadership is lost, so this server does not learn whether the commands will be committed. */
   abandon(): void {
-    for (const requester of this.#requesters.values()) {
+    for (const [, requester] of this.#requesters) {
       this.#context.outbox.push({ type: 'answer', requester, answer: { kind: 'unknown' } });
     }
   }
