@@ -14,7 +14,7 @@ import {
 import { benchCallsInFlight } from './loop.ts';
 
 const rounds = 3;
-const nginxPort = 17_080;
+export const nginxPort = 17_080;
 const run = promisify(execFile);
 
 const overHttp = ['undici', 'holdfast-request', 'holdfast-fetch', 'fetch', 'axios-opossum'];
@@ -41,12 +41,16 @@ export async function benchServiceCalls(): Promise<void> {
   }
 }
 
-function startServer(name: string): Promise<MeasuredProcess> {
-  return startMeasuredProcess(path.join(import.meta.dirname, 'servers', `${name}.ts`));
+export function startServer(name: string, folder: string = import.meta.dirname): Promise<MeasuredProcess> {
+  return startMeasuredProcess(path.join(folder, 'servers', `${name}.ts`));
 }
 
-async function runClient(name: string, port: number): Promise<ThroughputSample> {
-  const file = path.join(import.meta.dirname, 'clients', `${name}.ts`);
+export async function runClient(
+  name: string,
+  port: number,
+  folder: string = import.meta.dirname,
+): Promise<ThroughputSample> {
+  const file = path.join(folder, 'clients', `${name}.ts`);
   const { stdout } = await run(process.execPath, [file, String(port)]);
   return JSON.parse(stdout.trim().split('\n').at(-1) as string) as ThroughputSample;
 }

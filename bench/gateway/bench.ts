@@ -47,7 +47,11 @@ export async function benchGateway(): Promise<void> {
     }
     // Warm up the JIT.
     for (const proxy of Object.values(running)) {
-      load(proxy, user, { path: benchResponseSizeCases[0].path, connections: 32, seconds: warmupSeconds });
+      loadProxy(proxy, user, {
+        path: benchResponseSizeCases[0].path,
+        connections: 32,
+        seconds: warmupSeconds,
+      });
     }
     const tables = new Map<string, ReadonlyMap<string, readonly ThroughputSample[]>>();
     for (const answer of benchResponseSizeCases) {
@@ -58,7 +62,7 @@ export async function benchGateway(): Promise<void> {
           Object.keys(running),
           gatewayBenchRoundCount,
           async (name) =>
-            load(running[name] as MeasuredProcess, user, {
+            loadProxy(running[name] as MeasuredProcess, user, {
               path: answer.path,
               connections,
               seconds: gatewayMeasurementSeconds,
@@ -92,7 +96,7 @@ export async function startFixedResponseUpstream(publicKeys: string): Promise<Me
   );
 }
 
-function load(
+export function loadProxy(
   proxy: MeasuredProcess,
   { authorization }: GatewayBenchCredentials,
   { path, connections, seconds }: { path: string; connections: number; seconds: number },

@@ -45,8 +45,8 @@ export async function benchToystoreAgainstRelease(): Promise<void> {
   const { version } = baseline;
   const figures = ['CPU us', 'p50 ms', 'p99 ms'].flatMap((figure) => [figure, `in ${version}`]);
   const lines = [
-    `| job | clients | CPU / ${version} | ${figures.join(' | ')} |`,
-    `|---|${'---:|'.repeat(8)}`,
+    `| job | clients | CPU / ${version} | p99 / ${version} | ${figures.join(' | ')} |`,
+    `|---|${'---:|'.repeat(9)}`,
   ];
   for (const sameRequests of Map.groupBy(jobs, ({ name }) => name).values()) {
     await withStores(baseline.root, async (stores) => {
@@ -89,12 +89,13 @@ async function compareJob(job: ToystoreJob, stores: Stores): Promise<string> {
 
   const now = samples.get('now') ?? [];
   const before = samples.get('baseline') ?? [];
-  const cpuRatio = median(now.map(({ cpuUs }, round) => cpuUs / must(before[round], 'a round').cpuUs));
+  const ratio = (figure: keyof ToystoreJobSample): string =>
+    median(now.map((sample, round) => sample[figure] / must(before[round], 'a round')[figure])).toFixed(2);
   const both = (figure: keyof ToystoreJobSample, digits: number): string[] =>
     [now, before].map((each) => median(each.map((sample) => sample[figure])).toFixed(digits));
 
   const figures = [...both('cpuUs', 0), ...both('p50Ms', 2), ...both('p99Ms', 2)];
-  return `| ${[job.name, job.connections, cpuRatio.toFixed(2), ...figures].join(' | ')} |`;
+  return `| ${[job.name, job.connections, ratio('cpuUs'), ratio('p99Ms'), ...figures].join(' | ')} |`;
 }
 
 async function compareFailover(stores: Stores, version: string): Promise<string[]> {

@@ -12,7 +12,7 @@ export const proxyStartersByName: Readonly<Record<string, (upstream: string) => 
     nginx: startNginxProxy,
     HAProxy: startHaproxy,
     holdfast: (upstream) => startGateway(upstream, unprotectedGatewayConfig),
-    'holdfast, protected': (upstream) => startGateway(upstream, protecting),
+    'holdfast, protected': (upstream) => startGateway(upstream, protectedGatewayConfig),
     '@fastify/http-proxy': (upstream) => startNodeProxy('fastify', upstream),
     'http-proxy-3': (upstream) => startNodeProxy('http-proxy-3', upstream),
   };
@@ -24,18 +24,19 @@ export const unprotectedGatewayConfig = {
 };
 
 /** Token authentication, a rate limit per user and a concurrency limit for the service. */
-const protecting = {
+export const protectedGatewayConfig = {
   routes: [{ prefix: '/up', service: 'up', auth: 'required' }],
   defaults: { rateLimit: { perS: 1_000_000, burst: 1_000_000, by: 'user' } },
   services: { up: { inFlightMax: 1_024 } },
   auth: { service: 'up' },
 };
 
-/** Starts the gateway as in production, with logging on. */
+/** Starts the gateway as in production, with logging on, from the checkout at `root` or from this one. */
 export async function startGateway(
   upstream: string,
   config: object,
   more: Readonly<Record<string, string>> = {},
+  root = '',
 ): Promise<MeasuredProcess> {
   const env = {
     ...more,
@@ -43,7 +44,8 @@ export async function startGateway(
     HOLDFAST_ROUTES: JSON.stringify(config),
     HOLDFAST_FAULTS: 'off',
   };
-  const gateway = await new ServiceProcess('src/servers/gateway/testing/main.ts', { env }).start();
+  const main = path.join(root, 'src/servers/gateway/testing/main.ts');
+  const gateway = await new ServiceProcess(main, { env }).start();
   const pid = gateway.pid as number;
   return {
     pid,
