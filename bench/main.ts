@@ -42,6 +42,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   barbershop: async () => (await import('./barbershop/bench.ts')).benchBarbershop(),
   'barbershop-idle': async () => (await import('./barbershop/idle.ts')).benchIdleBarbershop(),
   exploration: async () => (await import('./exploration/bench.ts')).benchExploration(),
+  scale: async () => (await import('./scale/bench.ts')).benchScale(),
 };
 
 const chosen = process.argv.slice(2);
