@@ -16,23 +16,39 @@ export function exactJsonTextOf(
   errorOf: (part: string) => Error,
   isStorableText: (text: string) => boolean = () => true,
 ): string {
-  const isStorable = (each: unknown): boolean =>
-    typeof each === 'string' ? isStorableText(each) : isJsonValue(each);
+  // A replacer could do the same, but it would keep `JSON.stringify` off its fast path.
+  const ancestors: object[] = [];
+  const check = (each: unknown, key: string | number): void => {
+    const isStorable = typeof each === 'string' ? isStorableText(each) : isJsonValue(each);
+    if (!isStorable) throw errorAt(key);
+    if (typeof each !== 'object' || each === null) return;
+    if (ancestors.includes(each)) throw errorAt(key);
 
-  return JSON.stringify(value, function (this: Record<string, unknown>, key: string, converted: unknown) {
-    const original = this[key];
-    const isOmitted = original === undefined && !Array.isArray(this);
-    const isUnchanged = isStorable(original) && original === converted;
-    if (isStorableText(key) && (isOmitted || isUnchanged)) return original;
+    ancestors.push(each);
+    if (Array.isArray(each)) for (let index = 0; index < each.length; index++) check(each[index], index);
+    else checkFields(each as Record<string, unknown>);
+    ancestors.pop();
+  };
+  const checkFields = (fields: Record<string, unknown>): void => {
+    for (const key of Object.keys(fields)) {
+      if (!isStorableText(key)) throw errorAt(key);
+      const field = fields[key];
+      if (field !== undefined) check(field, key);
+    }
+  };
+  const errorAt = (key: string | number): Error =>
+    errorOf(key === '' ? 'this value' : `the field ${JSON.stringify(String(key))}`);
 
-    throw errorOf(key === '' ? 'this value' : `the field ${JSON.stringify(key)}`);
-  });
+  if (value !== undefined) check(value, '');
+  return JSON.stringify(value);
 }
 
 function isJsonValue(value: unknown): boolean {
   if (typeof value !== 'object') return typeof value === 'boolean' || Number.isFinite(value);
-  if (value === null || Array.isArray(value)) return true;
+  if (value === null) return true;
+  if (typeof (value as { toJSON?: unknown }).toJSON === 'function') return false;
+  if (Array.isArray(value)) return true;
 
   const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
+  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
