@@ -223,7 +223,7 @@ export class KyselyConnection implements DatabaseConnection {
       checkStatement?.(statement.sql);
       const checking = timeComparisons?.check(bound, send);
       if (checking !== undefined) await checking;
-      if (operation.kind !== 'read') timeComparisons?.noteWrite(bound);
+      if (operation.kind !== 'read') timeComparisons?.noteWrite(bound, operation);
     }
     if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });
 

@@ -1,6 +1,10 @@
+import { CompiledQuery } from 'kysely';
 import { expect, it } from 'vitest';
+import type { Clock } from '../../../foundation/host/index.ts';
 import { sql } from '../index.ts';
+import { classifyStatement } from '../operation.ts';
 import { openTestDatabaseWithMigrations, selectRows } from '../testing/open.ts';
+import { TimeComparisonGuard } from './time-comparisons.ts';
 
 const tables = [
   'CREATE TABLE links (token TEXT, ends {timestamp})',
@@ -63,6 +67,46 @@ it('refuses a column of another type as soon as a Date is stored in it', async (
   await sql`INSERT INTO native VALUES ('iso', ${new Date()})`.execute(db);
   await expect(selectRows(db, select)).rejects.toThrow('native.ends holds ISO times');
 });
+
+it.each([
+  { write: 'UPDATE NATIVE SET "Ends" = ?', table: 'native', schema: [] },
+  {
+    write: 'UPDATE native SET token = ?',
+    table: 'later',
+    schema: ['CREATE VIEW later AS SELECT token AS ends FROM native'],
+  },
+  {
+    write: 'UPDATE later SET token = ?',
+    table: 'later',
+    schema: ['CREATE TABLE later (token TEXT, ends TEXT AS (token))', 'INSERT INTO later VALUES (NULL)'],
+  },
+  {
+    write: 'INSERT INTO links (ends) VALUES (?)',
+    table: 'native',
+    schema: ['CREATE TRIGGER copy AFTER INSERT ON links BEGIN UPDATE native SET ends = NEW.ends; END'],
+  },
+])('refuses a column of $table as soon as $write stores a Date in it', async ({ write, table, schema }) => {
+  const db = await open(...schema);
+  const select = `SELECT 1 FROM ${table} WHERE ends > CURRENT_TIMESTAMP`;
+  await selectRows(db, select);
+
+  await db.executeQuery(CompiledQuery.raw(write, [new Date()]));
+  await expect(selectRows(db, select)).rejects.toThrow(`${table}.ends holds ISO times`);
+});
+
+it.each(['INSERT INTO links (ends) VALUES (?)', 'UPDATE native SET token = ?'])(
+  'does not scan a compared column again after %s',
+  async (write) => {
+    const column = { table: 'native', name: 'ends', type: 'text', isIndirect: 0 };
+    const send = async ({ sql }) => ({ server: 'test', rows: sql.includes('GLOB') ? [] : [column] });
+    const select = { sql: 'SELECT 1 FROM native WHERE ends > CURRENT_TIMESTAMP', parameters: [] };
+    const guard = new TimeComparisonGuard({ nowMs: () => 0 } as Clock);
+    await guard.check(select, send);
+
+    guard.noteWrite({ sql: write, parameters: [new Date().toISOString()] }, classifyStatement(write));
+    expect(guard.check(select, send)).toBeUndefined();
+  },
+);
 
 it('refuses such a migration, unless it is marked to run', async () => {
   const purge = 'DELETE FROM links WHERE ends < CURRENT_TIMESTAMP';

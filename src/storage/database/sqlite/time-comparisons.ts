@@ -5,6 +5,7 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
+import { changesSchema, type StatementClassification } from '../operation.ts';
 import { quoteIdentifier, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import { columnTypePlaceholders, isTimestampText } from '../values/types.ts';
 
@@ -14,6 +15,14 @@ interface ColumnRow {
   readonly table: string;
   readonly name: string;
   readonly type: string;
+  /** 1 if a write can reach the column unnamed: through a view, an expression, a trigger or a key. */
+  readonly isIndirect: number;
+}
+
+interface AcceptedStatement {
+  /** The columns that the statement compares with SQLite's times. */
+  readonly columns: readonly ColumnRow[];
+  readonly untilMs: number;
 }
 
 const mentionsSqliteTime = /current_timestamp|datetime\s*\(/i;
@@ -21,8 +30,8 @@ const mentionsSqliteTime = /current_timestamp|datetime\s*\(/i;
 /** Refuses a statement that compares a column in Holdfast's format with a time in SQLite's. */
 export class TimeComparisonGuard {
   readonly #clock: Clock;
-  /** When each accepted statement is checked again. A check may scan a table, so it is not done each time. */
-  readonly #acceptedUntilMs = new Map<string, number>();
+  /** A check may scan a table, so it is not done each time. */
+  readonly #accepted = new Map<string, AcceptedStatement>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -31,28 +40,38 @@ export class TimeComparisonGuard {
   /** Takes a statement with its bound parameters. Returns undefined if there is nothing to wait for. */
   check(statement: SqlStatement, send: Send): Promise<void> | undefined {
     const { sql } = statement;
-    const isAccepted = (): boolean => this.#clock.nowMs() < (this.#acceptedUntilMs.get(sql) ?? -Infinity);
+    const isAccepted = (): boolean => this.#clock.nowMs() < (this.#accepted.get(sql)?.untilMs ?? -Infinity);
     return mentionsSqliteTime.test(sql) && !isAccepted() ? this.#checkColumns(sql, send) : undefined;
   }
 
-  /** Makes the next checks look at the tables again, if a write may have stored Holdfast's format. */
-  noteWrite({ sql, parameters }: SqlStatement): void {
-    if (this.#acceptedUntilMs.size === 0) return;
-    if (parameters.some(isTimestampText) || /T(\d\d|%H):|timestamp_text/.test(sql))
-      this.#acceptedUntilMs.clear();
+  /** Forgets the accepted statements in whose compared columns the write may store Holdfast's format. */
+  noteWrite({ sql, parameters }: SqlStatement, { name: verb }: StatementClassification): void {
+    if (changesSchema(verb)) this.#accepted.clear();
+    if (this.#accepted.size === 0) return;
+    if (!parameters.some(isTimestampText) && !/T(\d\d|%H):/.test(sql)) return;
+
+    const isNamed = (name: string): boolean => sql.toLowerCase().includes(name.toLowerCase());
+    // An INSERT need not name its columns.
+    const mayBeWritten = ({ table, name, isIndirect }: ColumnRow): boolean =>
+      isIndirect === 1 || (isNamed(table) && (verb !== 'UPDATE' || isNamed(name)));
+    for (const [accepted, { columns }] of this.#accepted) {
+      if (columns.some(mayBeWritten)) this.#accepted.delete(accepted);
+    }
   }
 
   async #checkColumns(sql: string, send: Send): Promise<void> {
     const outline = stripSqlLiteralsAndComments(sql).replaceAll(/[`[\]]/g, '');
 
+    const columns: ColumnRow[] = [];
     for (const reference of comparedColumnsOf(outline)) {
-      for (const column of await columnsOf(reference, outline, send)) {
-        if (await hasHoldfastFormat(column, send)) throw comparisonError(column);
-      }
+      columns.push(...(await columnsOf(reference, outline, send)));
+    }
+    for (const column of columns) {
+      if (await hasHoldfastFormat(column, send)) throw comparisonError(column);
     }
 
-    if (this.#acceptedUntilMs.size >= limits.checkedStatementsMax) this.#acceptedUntilMs.clear();
-    this.#acceptedUntilMs.set(sql, this.#clock.nowMs() + limits.timeComparisonRecheckMs);
+    if (this.#accepted.size >= limits.checkedStatementsMax) this.#accepted.clear();
+    this.#accepted.set(sql, { columns, untilMs: this.#clock.nowMs() + limits.timeComparisonRecheckMs });
   }
 }
 
@@ -116,7 +135,9 @@ function withChosenArguments(outline: string, isPreferred: IsWanted, isAccepted:
 async function columnsOf(reference: string, outline: string, send: Send): Promise<readonly ColumnRow[]> {
   const [name, qualifier] = reference.split('.').reverse();
   const { rows } = await send({
-    sql: `SELECT t.name AS "table", c.name, lower(c.type) AS type
+    sql: `SELECT t.name AS "table", c.name, lower(c.type) AS type,
+        t.type = 'view' OR c.hidden > 0 OR EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'trigger')
+          OR c.name IN (SELECT "from" FROM pragma_foreign_key_list(t.name)) AS isIndirect
       FROM sqlite_master t, pragma_table_xinfo(t.name) c
       WHERE t.type IN ('table', 'view') AND lower(t.name) IN (SELECT value FROM json_each(?))
         AND lower(c.name) = ?`,
