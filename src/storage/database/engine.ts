@@ -47,7 +47,7 @@ export interface BeginTransactionOptions extends TransactionSettings {
 /** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
 export interface TransactionSession {
   query(statement: SqlStatement): Promise<StatementResult>;
-  /** Resolves when the transaction is durable. */
+  /** Resolves when the transaction is durable. A migration on SQLite is durable only after `settled`. */
   commit(): Promise<void>;
   rollback(): Promise<void>;
 }

@@ -128,7 +128,11 @@ export class Migrator {
         });
       });
     }
-    return history.version < plan.steps.length ? undefined : history.total;
+    if (history.version >= plan.steps.length) return history.total;
+
+    // One flush serves all steps. A crash before it loses only whole steps at the end, which then run again.
+    await this.#options.engine.settled();
+    return undefined;
   }
 
   /** The tables that Prisma or Drizzle has created are in the default schema, and later files change them. */

@@ -1,4 +1,4 @@
-import { copyFileSync, statSync } from 'node:fs';
+import { copyFileSync, rmSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { DatabaseSync, StatementSync } from 'node:sqlite';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -80,6 +80,30 @@ describe('a commit', () => {
     await reader.settled();
     // One flush is for the first commit, one for the other seven commits, and one for the reader.
     expect(flushes).toHaveBeenCalledTimes(3);
+  });
+
+  it('migrations share one flush, and are acknowledged after it', async () => {
+    const { writer } = await stage();
+    const disk = Promise.withResolvers<void>();
+    const flushes = await flushesWith(() => disk.promise);
+    const acknowledge = vi.fn();
+
+    const migrations = ['CREATE TABLE a (id {id})', 'CREATE TABLE b (id {id})', 'DROP TABLE a'];
+    const migrating = writer.migrate('library', migrations).then(acknowledge);
+    await expect.poll(() => flushes.mock.calls.length).toBe(1);
+    expect(await writer.schemaVersion('library')).toBe(3);
+    expect(acknowledge).not.toHaveBeenCalled();
+
+    disk.resolve();
+    await migrating;
+    expect(flushes).toHaveBeenCalledTimes(1);
+  });
+
+  it('a migration is not acknowledged if the file is deleted while it runs', async () => {
+    const { file, writer } = await stage();
+
+    const migrating = writer.migrate('library', [async () => rmSync(file)]);
+    await expect(migrating).rejects.toSatisfy(isOutcomeUnknown);
   });
 
   it('a commit waits while another process recovers the log', async () => {

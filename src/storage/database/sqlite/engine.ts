@@ -62,6 +62,9 @@ const storageCodes: readonly number[] = [8, 10, 13, 14];
 
 const needsRebuild = /^(drop table |pragma foreign_keys ?[=(] ?(off|false|no|0|''))/;
 
+const isMigration = (kind: BeginTransactionOptions['kind']): boolean =>
+  kind === 'migration' || kind === 'rebuild';
+
 const resultCode = (error: unknown): number => ((error as { errcode?: number }).errcode ?? 0) & 0xff;
 
 class SqliteEngine implements DatabaseEngine {
@@ -116,8 +119,7 @@ class SqliteEngine implements DatabaseEngine {
   async begin(options: BeginTransactionOptions): Promise<TransactionSession> {
     const { kind, accessMode, isUrgent, writingSql } = options;
     const writer = this.#writer;
-    const isMigration = kind === 'migration' || kind === 'rebuild';
-    const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
+    const endMs = this.#clock.nowMs() + (isMigration(kind) ? limits.migrationMsMax : limits.busyMs);
     const isReadOnly = accessMode === 'read only';
     if (!isReadOnly) this.#refuseIfGone();
     await this.#takeLock(endMs, isUrgent);
@@ -247,7 +249,9 @@ class SqliteEngine implements DatabaseEngine {
       commit: async () => {
         await query({ sql: 'COMMIT', parameters: [] }).finally(end);
         // Even a transaction that changed nothing may have read a commit that is not yet durable.
-        await (isReadOnly ? this.settled() : this.#flushCommit());
+        if (isReadOnly) await this.settled();
+        else if (isMigration(kind)) this.#throwIfCommitIsLost();
+        else await this.#flushCommit();
       },
       rollback: async () => end(),
     };
@@ -263,7 +267,10 @@ class SqliteEngine implements DatabaseEngine {
       throw new OutcomeUnknownError(error);
     });
     this.#storageError = undefined;
+    this.#throwIfCommitIsLost();
+  }
 
+  #throwIfCommitIsLost(): void {
     const gone = this.#presence?.check();
     if (gone !== undefined) throw new OutcomeUnknownError(gone);
   }
