@@ -10,9 +10,10 @@ export interface SpooledFile {
   readonly field: string;
   readonly file: File;
   /**
-   * The hash of the content. It represents the file when requests with the same idempotency key are compared.
+   * The hash of the content. It represents the file when requests with the same idempotency key are compared,
+   * so it is undefined for an operation without a key.
    */
-  readonly sha256: string;
+  readonly sha256: string | undefined;
 }
 
 interface Description {
@@ -23,21 +24,26 @@ interface Description {
 
 /** Holds the files of one request: in memory while they are small, and otherwise in a temporary folder. */
 export class FormFileSpool {
+  readonly #hashesFiles: boolean;
   #memoryBytes = 0;
   #fileCount = 0;
   #folder: Promise<string> | undefined;
+
+  constructor({ hashesFiles }: { readonly hashesFiles: boolean }) {
+    this.#hashesFiles = hashesFiles;
+  }
 
   async add(
     { field, name, type }: Description,
     chunks: AsyncIterable<Buffer<ArrayBuffer>>,
   ): Promise<SpooledFile> {
-    const hash = createHash('sha256');
+    const hash = this.#hashesFiles ? createHash('sha256') : undefined;
     const held: Buffer<ArrayBuffer>[] = [];
     let disk: { path: string; handle: FileHandle } | undefined;
 
     try {
       for await (const chunk of chunks) {
-        hash.update(chunk);
+        hash?.update(chunk);
 
         const fitsInMemory = this.#memoryBytes + chunk.length <= limits.formMemoryBytesMax;
         if (disk === undefined && fitsInMemory) {
@@ -54,7 +60,7 @@ export class FormFileSpool {
     }
 
     const parts = disk === undefined ? held : [...held, await openAsBlob(disk.path)];
-    return { field, file: new File(parts, name, { type }), sha256: hash.digest('hex') };
+    return { field, file: new File(parts, name, { type }), sha256: hash?.digest('hex') };
   }
 
   /** Deletes the temporary folder. Files that were written to it cannot be read afterwards. */

@@ -59,7 +59,7 @@ export class StreamOrFileHandlerRunner {
     rawBody: Buffer | undefined,
     use: (form: FormBody) => Promise<T>,
   ): Promise<T> {
-    const spool = new FormFileSpool();
+    const spool = new FormFileSpool({ hashesFiles: operation.idempotencyKey !== undefined });
     try {
       return await use(await readForm(raw, operation, spool, rawBody));
     } finally {
