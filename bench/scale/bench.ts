@@ -87,7 +87,8 @@ async function startCandidate(
   side: 'holdfast' | 'peer',
   cleanup: AsyncDisposableStack,
 ): Promise<Candidate> {
-  const child = fork(path.join(import.meta.dirname, 'main.ts'), [subject.name, side], { cwd: root });
+  const options = { cwd: root, execArgv: ['--disable-warning=DatabaseWarning'] };
+  const child = fork(path.join(import.meta.dirname, 'main.ts'), [subject.name, side], options);
   const exited = once(child, 'exit');
   cleanup.defer(async () => {
     if (child.connected) child.disconnect();
