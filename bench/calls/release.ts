@@ -10,7 +10,8 @@ const roundCount = 3;
 
 const method = [
   '`BASELINE=<checkout> npm run bench -- calls-release` runs the clients of the [calls](calls.md) benchmark',
-  `from each checkout, in ${roundCount} alternating rounds. A gRPC client calls the server of its own checkout.`,
+  `from each checkout, in ${roundCount} alternating rounds.`,
+  'A gRPC client calls the server of its own checkout.',
 ];
 
 /** Compares the clients for calls with those of the installed checkout in `BASELINE`. */

@@ -34,7 +34,7 @@ it('passes server-side validation and the restricted profile, with and without m
     ['--tls=holdfast-tls'],
     ['--ingress=nginx', '--proxies=10.0.0.0/24', '--host=a.test'],
   ]) {
-    const out = join(plane.folder, 'manifests');
+    const out = mkdtempSync(join(plane.folder, 'manifests-'));
     await holdfast('render', 'kubernetes', `--out=${out}`, ...flags);
     const mode = `--dry-run=${flags.length === 1 ? 'none' : 'server'}`;
     await kubectl('apply', '-k', out, mode, '--server-side', '--validate=strict', '--warnings-as-errors');
@@ -163,7 +163,7 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   // `ps` lists only one of the two registries and omits the console, so it has two rows fewer than there are
   // pods.
   await expect.poll(count, { timeout: 180_000, interval: 5_000 }).toBe(pods.length - 2);
-  await visit.leaveTraces();
+  await visit.leaveTraces(async () => /\S+link#\S+/.exec(await inConsole('barbershop', 'owner'))[0]);
   await visit.findTraces();
   await expect
     .poll(() => inConsole('logs', 'kvs', '-n', '500'), longPollOptions)

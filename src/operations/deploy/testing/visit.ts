@@ -41,14 +41,26 @@ export class ExampleSystemsClient {
     return this.signIn(username);
   }
 
+  /** Becomes the owner of a managed shop, and so its first barber, through the link that sets it up. */
+  async #setUpShop(username: string, link: string): Promise<User> {
+    const token = new URL(link).hash.slice(1);
+    const names = { first_name: username, last_name: 'Doe' };
+    await this.must('POST', '/authen/links/join', { ...account(username), ...names, token });
+    return this.signIn(username);
+  }
+
   /**
-   * Creates data in every system: signs up, chats, books, deletes an account, stores a key and buys a toy.
+   * Creates data in every system: signs up, chats, books, deletes an account, stores a key and buys a toy. A
+   * managed shop needs `getSetupLink`, because its barbers cannot sign up.
    */
-  async leaveTraces(): Promise<void> {
+  async leaveTraces(getSetupLink?: () => Promise<string>): Promise<void> {
     await this.#untilServing();
     const anna = await this.join('anna');
     const carl = await this.join('carl');
-    const ben = await this.join('ben', 'employee');
+    const ben =
+      getSetupLink === undefined
+        ? await this.join('ben', 'employee')
+        : await this.#setUpShop('ben', await getSetupLink());
     await this.must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, carl);
     const started = await this.must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, anna);
     await this.#talk(started.connect_url, [anna, ben]);
