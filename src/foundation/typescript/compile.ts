@@ -3,7 +3,7 @@ import { readCompileCache, sourceFingerprintOf, writeCompileCache } from './cach
 import { resolvesWithoutLoader } from './for-node.ts';
 import { type ModuleImportsAndExports, parseImportsAndExports } from './shape.ts';
 import { transformOptionsOf, transformTypeScript } from './transform.ts';
-import { tsconfigProblemOf, usesLegacyClassFields } from './tsconfig.ts';
+import { usesLegacyClassFields } from './tsconfig.ts';
 
 /** A source file as JavaScript. It may still import names that are types. */
 export interface CompiledSource {
@@ -36,7 +36,7 @@ export const runsWithoutLoader = (file: string, { strippedShape }: CompiledSourc
 
 /**
  * Compiles a file, unless this process or an earlier one has. Throws a `SyntaxError` with the source
- * position, and an `Error` if the file depends on a tsconfig that cannot be read.
+ * position.
  */
 export function compileSource(file: string, text: string): CompiledSource {
   const source = text.replace(/^\uFEFF/, '');
@@ -45,20 +45,9 @@ export function compileSource(file: string, text: string): CompiledSource {
   const isFresh = known?.fingerprint === fingerprint && known.options === optionsWanted(file, known);
 
   const compiled = isFresh ? known : { fingerprint, ...compile(file, source) };
-  checkTsconfig(file, compiled);
-
   if (!isFresh) writeCompileCache(file, compiled);
   compiledFiles.set(file, compiled);
   return compiled;
-}
-
-/** Without its settings, the file's class fields, decorators and imports could behave differently. */
-function checkTsconfig(file: string, compiled: CompiledSource): void {
-  const problem = tsconfigProblemOf(file);
-  if (problem === undefined || runsWithoutLoader(file, compiled)) return;
-
-  const remedy = 'If the tsconfig extends a package, list that under "dependencies".';
-  throw new Error(`${file} needs the settings of its tsconfig, but ${problem} ${remedy}`);
 }
 
 function compile(file: string, source: string): Omit<CompiledSource, 'fingerprint'> {

@@ -267,6 +267,40 @@ describe('syntax', () => {
     expect(run()).toBe('7');
   });
 
+  describe('while the base of a tsconfig is missing', () => {
+    const tsconfig = { extends: '@tsconfig/node24/tsconfig.json' };
+    const runWith = (files) =>
+      createTestProject({
+        'package.json': { type: 'module' },
+        'tsconfig.json': tsconfig,
+        'row.ts': 'export {};',
+        ...files,
+      }).run();
+
+    it('runs the files that no setting changes, and installed packages', () => {
+      const output = runWith({
+        'node_modules/till/package.json': { exports: './index.ts' },
+        'node_modules/till/tsconfig.json': { extends: '../../tsconfig.base.json' },
+        'node_modules/till/index.ts': 'export class Till { sum = 3; }',
+        'model.ts': 'export enum Kind {} export class Model { id!: number; } export type Id = number;',
+        'tier.ts': "export enum Tier { Free, Paid } export { Id } from './model';",
+        'main.ts': `import './row'; import { Tier } from './tier.js'; import { Till } from 'till';
+          console.log(Tier.Paid + new Till().sum);`,
+      });
+      expect(output).toBe('4');
+    });
+
+    it.each([
+      ['for its decorators', { 'main.ts': 'const log = () => {}; class A { @log run() {} }' }],
+      ['The reason may be', { 'main.ts': 'const id = () => {}; class A { run(@id a) {} }' }],
+      ['for JSX', { 'main.ts': "import './page';", 'page.tsx': 'export default <p />;' }],
+      ['for its imports', { 'package.json': {}, 'main.ts': "process.env.A = '1'; import './row';" }],
+      ['The reason may be', { 'main.ts': "import '@/row';" }],
+    ])('refuses a file and says "%s": %j', (message, files) => {
+      expect(runWith(files)).toContain(message);
+    });
+  });
+
   it('gives the lines of the source in a stack trace and in a syntax error', () => {
     const { run, write, folder } = createTestProject({
       'main.ts': "enum A { b, c }\n\ninterface D {}\nthrow new Error('here');",

@@ -3,7 +3,7 @@ import module, { type LoadHookSync, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileToCommonJs } from './commonjs-compiler.ts';
 import { esModuleFacadeSource, runsAsCommonJs } from './commonjs-project.ts';
-import { compileSource, previouslyCompiledSource, runsWithoutLoader } from './compile.ts';
+import { previouslyCompiledSource, runsWithoutLoader } from './compile.ts';
 import { isHoldfastModule, resolveToRunningHoldfast } from './copies.ts';
 import { isNativeResolutionActive, markNeedsLoader } from './for-node.ts';
 import { resolveThroughModuleHooks } from './hook-chain.ts';
@@ -17,6 +17,7 @@ import {
 import { isSourceFile, resolveFileOrIndex, resolvePathAlias, resolveSourceFile } from './resolve.ts';
 import { isModulePackage } from './tsconfig.ts';
 import { withoutTypeImports } from './type-imports.ts';
+import { compileOrRefuse, withUnreadTsconfigHint } from './unread-tsconfig.ts';
 
 /** Two copies of Holdfast in a process must not both add hooks. */
 const enabled = Symbol.for('holdfast.typescript');
@@ -106,7 +107,7 @@ function resolveFrom(
 
     const found =
       url === undefined ? resolveSourceFile(specifier, parent) : resolveFileOrIndex(fileURLToPath(url));
-    if (found === undefined) throw error;
+    if (found === undefined) throw withUnreadTsconfigHint(error as Error, parent);
     return resolvedTo(found);
   }
 }
@@ -149,7 +150,7 @@ const loadModule: LoadHookSync = (url, context, next) => {
   if (isCompiledByAnotherLoader) return loaded;
 
   const text = textOf(loaded.source) ?? readFileSync(file, 'utf8');
-  const compiled = compileSource(file, text);
+  const compiled = compileOrRefuse(file, text);
   const hasSourceMap = compiled.options !== undefined || runsAsCommonJs(file);
   if (hasSourceMap && !module.getSourceMapsSupport().enabled) {
     module.setSourceMapsSupport(true, { nodeModules: false });
