@@ -38,7 +38,7 @@ export interface BeginTransactionOptions extends TransactionSettings {
   readonly isRetried?: boolean | undefined;
   /** Whether this transaction goes ahead of the other transactions that wait for a connection. */
   readonly isUrgent?: boolean | undefined;
-  /** The statements that may write rows, if all are known. SQLite then checks only the tables they name. */
+  /** The SQL that may write rows, if all is known. SQLite checks only the tables that it can write. */
   readonly writingSql?: string | undefined;
   /** Whether the transaction only wraps a single write. */
   readonly isStatement?: boolean;

@@ -313,9 +313,12 @@ export class Migrator {
 
   #dbFor(step: MigrationStep, kind: ConnectionOptions['kind']): Kysely<AnyTables> {
     if (typeof step.up !== 'function') {
-      const writes = sqlStatementsOf(step).filter((text) => !changesSchema(classifyStatement(text).name));
+      const statements = sqlStatementsOf(step);
+      const writesRows = statements.some((text) => !changesSchema(classifyStatement(text).name));
+      // The schema changes count too, because a write may fire a trigger that the same step creates.
+      const writingSql = writesRows ? statements.join(';') : '';
       const timeComparisons = isMarkedToRun(step) ? undefined : this.#options.timeComparisons;
-      return this.#db(kind, { writingSql: writes.join(';'), timeComparisons });
+      return this.#db(kind, { writingSql, timeComparisons });
     }
 
     const checkStatement = (text: string): void => {

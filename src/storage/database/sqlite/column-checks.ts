@@ -63,7 +63,7 @@ export class SqliteColumnTypeChecks {
   readonly #warn: WarnOnce;
   readonly #schemaVersion: StatementSync;
   #installedVersion: unknown;
-  /** Set if only the tables that this SQL names have their triggers. */
+  /** Set if only the tables that this SQL can write have their triggers. */
   #installedFor: string | undefined;
 
   constructor(native: DatabaseSync, warn: WarnOnce) {
@@ -84,7 +84,7 @@ export class SqliteColumnTypeChecks {
 
   /**
    * Must be called outside a transaction, whose rollback would remove the triggers. With `writingSql`, only
-   * the tables that it names get them, so that the cost of a migration does not grow with the schema.
+   * the tables that it or a trigger names get them, so that a migration's cost does not grow with the schema.
    */
   install(writingSql: string | undefined): void {
     this.remove();
@@ -117,7 +117,9 @@ export class SqliteColumnTypeChecks {
   #columnsNamedIn(sql: string | undefined): DatabaseColumnMetadata[] {
     if (sql === '') return [];
 
-    const select = `${sqliteColumnsSql} AND (?1 IS NULL OR instr(lower(?1), lower(t.name)))`;
+    const triggersSql = "SELECT coalesce(group_concat(sql), '') FROM sqlite_master WHERE type = 'trigger'";
+    const isNamed = `instr((SELECT lower(?1 || (${triggersSql}))), lower(t.name))`;
+    const select = `${sqliteColumnsSql} AND (?1 IS NULL OR ${isNamed})`;
     return this.#native.prepare(select).all(sql ?? null) as unknown as DatabaseColumnMetadata[];
   }
 
