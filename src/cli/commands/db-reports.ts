@@ -35,9 +35,11 @@ export async function collectDatabaseReports(
     HOLDFAST_DATABASE_COMMAND: command,
   });
 
+  const keyOf = (spec: ProcessSpec): string => sharingKeyOf(spec, programs, environmentOf(spec));
+
   let child: DatabaseCommandProcess | undefined;
   try {
-    for (const group of Map.groupBy(programs, (spec) => sharingKeyOf(spec, programs)).values()) {
+    for (const group of Map.groupBy(programs, keyOf).values()) {
       for (const spec of group) {
         const env = environmentOf(spec);
         const isModule = spec.program !== undefined;
@@ -57,11 +59,14 @@ export async function collectDatabaseReports(
 
 /**
  * A module is loaded only once in a process, and may read variables then. So services share a process only if
- * they have different modules, and the same variables apart from those of their database.
+ * they have different modules, the same variables from the config, and the same database URL.
  */
-function sharingKeyOf(spec: ProcessSpec, all: readonly ProcessSpec[]): string {
-  const { DATABASE_URL, DATABASE_FILE, ...variables } = spec.env;
+function sharingKeyOf(
+  spec: ProcessSpec,
+  all: readonly ProcessSpec[],
+  environment: NodeJS.ProcessEnv,
+): string {
   const module = spec.program?.module;
   const ownsModule = module !== undefined && all.find(({ program }) => program?.module === module) === spec;
-  return JSON.stringify(ownsModule ? variables : spec.instance);
+  return JSON.stringify(ownsModule ? [spec.env, environment.DATABASE_URL] : spec.instance);
 }

@@ -49,6 +49,25 @@ it('gives each service its own variables, and goes on after one that exits', asy
   ]);
 });
 
+it("lets a shared module read each service's own database variables", async () => {
+  const folder = new TestFolder(`export default { services: {
+    a: { module: './a.ts' },
+    b: { module: './b.ts', env: { DATABASE_FILE: 'own.sqlite' } },
+  } };`);
+  onTestFinished(() => folder.close());
+  const both = JSON.stringify([first, second]);
+  folder.write(
+    'shared.ts',
+    `export const migrations = process.env.DATABASE_FILE ? ${both} : ['${first}'];`,
+  );
+  for (const name of ['a', 'b']) {
+    const service = `export default { name: '${name}', database: { migrations } };`;
+    folder.write(`${name}.ts`, `import { migrations } from './shared.ts'; ${service}`);
+  }
+
+  expect(await folder.output('db', 'migrate')).toContain('b was migrated from version 0 to 2.');
+});
+
 it('keeps a variable that a module sets from the next service', async () => {
   const folder = new TestFolder(
     "export default { services: { a: { module: './a.ts' }, b: { module: './b.ts' } } };",
