@@ -9,7 +9,7 @@ const remedy = 'If the tsconfig extends a package, list that under "dependencies
 /** The start of the name of SWC's helper for standard decorators, which are the default. */
 const decoratorHelper = '_apply_decs_';
 
-/** Compiles a file that is about to run. Throws if a setting that cannot be read could change what it does. */
+/** Compiles a file that is about to run. Throws if an unread setting could change what the file does. */
 export function compileOrRefuse(file: string, text: string): CompiledSource {
   let compiled: CompiledSource;
   try {
