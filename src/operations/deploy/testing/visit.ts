@@ -41,8 +41,14 @@ export class ExampleSystemsClient {
     return this.signIn(username);
   }
 
-  /** Becomes the owner of a managed shop, and so its first barber, through the link that sets it up. */
-  async #setUpShop(username: string, link: string): Promise<User> {
+  /** Sets up a managed shop, whose owner then invites the barber. */
+  async #joinManagedShop(username: string, setupLink: string): Promise<User> {
+    const owner = await this.#joinByLink('olga', setupLink);
+    const invitation = await this.must('POST', '/authen/invitations', {}, owner);
+    return this.#joinByLink(username, invitation.url);
+  }
+
+  async #joinByLink(username: string, link: string): Promise<User> {
     const token = new URL(link).hash.slice(1);
     const names = { first_name: username, last_name: 'Doe' };
     await this.must('POST', '/authen/links/join', { ...account(username), ...names, token });
@@ -60,7 +66,7 @@ export class ExampleSystemsClient {
     const ben =
       getSetupLink === undefined
         ? await this.join('ben', 'employee')
-        : await this.#setUpShop('ben', await getSetupLink());
+        : await this.#joinManagedShop('ben', await getSetupLink());
     await this.must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, carl);
     const started = await this.must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, anna);
     await this.#talk(started.connect_url, [anna, ben]);
