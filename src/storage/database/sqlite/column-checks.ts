@@ -118,9 +118,9 @@ export class SqliteColumnTypeChecks {
     if (sql === '') return [];
 
     const triggersSql = "SELECT coalesce(group_concat(sql), '') FROM sqlite_master WHERE type = 'trigger'";
-    const isNamed = `instr((SELECT lower(?1 || (${triggersSql}))), lower(t.name))`;
-    const select = `${sqliteColumnsSql} AND (?1 IS NULL OR ${isNamed})`;
-    return this.#native.prepare(select).all(sql ?? null) as unknown as DatabaseColumnMetadata[];
+    const isNamed = `instr((SELECT lower($sql || (${triggersSql}))), lower(t.name))`;
+    const select = `${sqliteColumnsSql} AND ($sql IS NULL OR ${isNamed})`;
+    return this.#native.prepare(select).all({ $sql: sql ?? null }) as unknown as DatabaseColumnMetadata[];
   }
 
   /** Removes the check triggers, because a trigger prevents dropping any column that it refers to. */
