@@ -13,6 +13,7 @@ import { protectedGatewayConfig, startGateway, unprotectedGatewayConfig } from '
 import {
   benchResponseSizeCases,
   busyMeasurementMs,
+  busyWarmupMs,
   fixedRateConnectionCount,
   latencyTestLoadFraction,
   warmupSeconds,
@@ -84,7 +85,7 @@ async function compareGateways(
       header: user.authorization,
       connections: fixedRateConnectionCount,
       perS,
-      warmupMs: 0,
+      warmupMs: busyWarmupMs,
       measuredMs: busyMeasurementMs,
     });
     return { ...throughput, p99Us };

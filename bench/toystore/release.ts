@@ -13,7 +13,7 @@ import { startToystore } from './store.ts';
 
 const roundCount = 11;
 const runSeconds = 1;
-const warmUpSeconds = 5;
+const warmUpSeconds = 15;
 const failoverCount = 20;
 
 const missScriptPath = path.join(import.meta.dirname, 'misses.lua');
