@@ -59,6 +59,9 @@ it('places no order for a caller that gives up', async () => {
   controller.abort();
 
   expect(await outcome).toMatchObject({ code: 'cancelled' });
+  // A link keeps its order, so the leader has read the cancellation once it has refused a later request.
+  const later = await calls.request('leader', { ...purchase, json: {} });
+  expect([later.status, later.headers.date]).toEqual([400, undefined]);
   await expectUndone(before);
 });
 
