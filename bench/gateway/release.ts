@@ -1,12 +1,11 @@
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { must } from 'holdfast/std';
 import { findBaseline } from '../measure/baseline.ts';
 import type { MeasuredProcess } from '../measure/child.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, runBenchmarkRounds, type ThroughputSample } from '../measure/rounds.ts';
+import { median, medianRatio, runBenchmarkRounds, type ThroughputSample } from '../measure/rounds.ts';
 import { loadProxy, startFixedResponseUpstream } from './bench.ts';
 import { FixedRateLoad } from './paced.ts';
 import { protectedGatewayConfig, startGateway, unprotectedGatewayConfig } from './proxies/index.ts';
@@ -94,7 +93,7 @@ async function compareGateways(
   const now = samples.get('now') ?? [];
   const before = samples.get('before') ?? [];
   const ratio = (figure: keyof GatewaySample): string =>
-    median(now.map((sample, round) => sample[figure] / must(before[round], 'a round')[figure])).toFixed(2);
+    medianRatio(now, before, (sample) => sample[figure]).toFixed(2);
   const p99s = [now, before].map((each) => median(each.map(({ p99Us }) => p99Us)).toFixed(0));
   return [ratio('perS'), ratio('cpuUs'), ratio('p99Us'), ...p99s];
 }

@@ -60,9 +60,19 @@ export function throughputSummaryRows(
     name,
     perS: median(own.map((sample) => sample.perS)),
     cpuUs: median(own.map((sample) => sample.cpuUs)),
-    ratio: median(own.map((sample, round) => sample.perS / (against[round]?.perS ?? Number.NaN))),
-    cpuRatio: median(own.map((sample, round) => sample.cpuUs / (against[round]?.cpuUs ?? Number.NaN))),
+    ratio: medianRatio(own, against, ({ perS }) => perS),
+    cpuRatio: medianRatio(own, against, ({ cpuUs }) => cpuUs),
   }));
+}
+
+/** Divides a figure of each sample by that of the reference in the same round, and returns the median. */
+export function medianRatio<Sample>(
+  samples: readonly Sample[],
+  reference: readonly Sample[],
+  figureOf: (sample: Sample) => number,
+): number {
+  const referenceFigures = reference.map(figureOf);
+  return median(samples.map((sample, round) => figureOf(sample) / (referenceFigures[round] ?? Number.NaN)));
 }
 
 export function median(values: readonly number[]): number {

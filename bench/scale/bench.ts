@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { findBaseline } from '../measure/baseline.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
+import { median, medianRatio, rotateCandidatesForRound } from '../measure/rounds.ts';
 import type { Subject } from './subject.ts';
 import { subjects } from './subjects/index.ts';
 
@@ -67,10 +67,10 @@ async function measure(subject: Subject, baselineRoot: string | undefined): Prom
   return subject.sizes.map((size, index) => {
     const timesMs = own.timesMs[index] ?? [];
     const ratioTo = (others: readonly number[] | undefined): string =>
-      others ? median(others.map((otherMs, round) => Number(timesMs[round]) / otherMs)).toFixed(2) : '';
+      others ? medianRatio(timesMs, others, (ms) => ms).toFixed(2) : '';
     const cells = [
       index === 0 ? subject.name : '',
-      `${size.toLocaleString('en')} ${subject.unit}`,
+      `${subject.unit}: ${size.toLocaleString('en')}`,
       timesMs.length,
       median(timesMs).toLocaleString('en', { maximumSignificantDigits: 3 }),
       ratioTo(own.timesMs[index - 1]),

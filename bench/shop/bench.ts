@@ -27,6 +27,7 @@ const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const released = process.env.BASELINE;
 const firstOrders = 1_000;
 const warmUpOrders = 5_000;
+const warmUpOrdersPerTurn = 500;
 const ordersPerRound = 2_000;
 const idleS = { before: 10, measured: 30 };
 const overloadS = 10;
@@ -75,7 +76,7 @@ export async function benchShop(): Promise<void> {
   const first = await measureShopOrderThroughput(served, firstOrders, postgres);
   const retryCount = await retriesOf(served);
 
-  for (const shop of shops.values()) await shop.customers.order(warmUpOrders);
+  await warmUpInTurns([...shops.values()]);
   const samples = await runBenchmarkRounds([...shops.keys()], rounds, (name) =>
     measureShopOrderThroughput(shopOf(name), ordersPerRound, name === onSqlite ? undefined : postgres),
   );
@@ -105,6 +106,13 @@ export async function benchShop(): Promise<void> {
     },
     { title: 'Method', lines: method },
   ]);
+}
+
+/** Takes turns, so that no shop has rested much longer than another when the first round begins. */
+async function warmUpInTurns(shops: readonly RunningShop[]): Promise<void> {
+  for (let ordered = 0; ordered < warmUpOrders; ordered += warmUpOrdersPerTurn) {
+    for (const shop of shops) await shop.customers.order(warmUpOrdersPerTurn);
+  }
 }
 
 async function measureIdle(shops: ReadonlyMap<string, RunningShop>): Promise<ReadonlyMap<string, Idle>> {

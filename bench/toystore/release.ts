@@ -5,7 +5,7 @@ import { createBenchDataFolder } from '../kvs/disk.ts';
 import { findBaseline } from '../measure/baseline.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, rotateCandidatesForRound, runBenchmarkRounds } from '../measure/rounds.ts';
+import { median, medianRatio, rotateCandidatesForRound, runBenchmarkRounds } from '../measure/rounds.ts';
 import { measureOneFailover } from './failover.ts';
 import { runJob, type ToystoreJob, type ToystoreJobSample } from './jobs.ts';
 import { orderWrkScriptPath } from './orders.ts';
@@ -90,7 +90,7 @@ async function compareJob(job: ToystoreJob, stores: Stores): Promise<string> {
   const now = samples.get('now') ?? [];
   const before = samples.get('baseline') ?? [];
   const ratio = (figure: keyof ToystoreJobSample): string =>
-    median(now.map((sample, round) => sample[figure] / must(before[round], 'a round')[figure])).toFixed(2);
+    medianRatio(now, before, (sample) => sample[figure]).toFixed(2);
   const both = (figure: keyof ToystoreJobSample, digits: number): string[] =>
     [now, before].map((each) => median(each.map((sample) => sample[figure])).toFixed(digits));
 
