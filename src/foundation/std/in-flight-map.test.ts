@@ -20,6 +20,8 @@ test('holds the same entries in the same order as a Map', () => {
   }
 
   expect([...actual]).toEqual([...expected]);
+  expect([...actual.keys()]).toEqual([...expected.keys()]);
+  expect([...actual.values()]).toEqual([...expected.values()]);
   expect(actual.size).toBe(expected.size);
 });
 

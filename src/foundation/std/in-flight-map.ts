@@ -50,10 +50,18 @@ export class InFlightMap<Key, Value> {
     this.#entries = new Map();
   }
 
-  /** Visits the entries in the order of insertion. One that is added during the visit may be left out. */
-  *[Symbol.iterator](): Generator<[Key, Value]> {
+  /** Visits the keys in the order of insertion. One that is added during the visit may be left out. */
+  *keys(): Generator<Key> {
     for (const key of this.#entries.keys()) {
-      if (this.#entries.has(key)) yield [key, this.#entries.get(key) as Value];
+      if (this.#entries.has(key)) yield key;
     }
+  }
+
+  *values(): Generator<Value> {
+    for (const key of this.keys()) yield this.#entries.get(key) as Value;
+  }
+
+  *[Symbol.iterator](): Generator<[Key, Value]> {
+    for (const key of this.keys()) yield [key, this.#entries.get(key) as Value];
   }
 }

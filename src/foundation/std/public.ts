@@ -14,6 +14,7 @@ export {
   type ErrorOptions,
   escapeMarkup,
   HoldfastError,
+  InFlightMap,
   ignore,
   jsonOrUndefined,
   keyHeader,

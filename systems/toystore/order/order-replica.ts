@@ -1,6 +1,6 @@
 import type { Clock, Timer } from 'holdfast/host';
 import type { LogStatus, Proposed, ReplicatedLog } from 'holdfast/replicated-log';
-import { drive, ignore, unreachable } from 'holdfast/std';
+import { drive, InFlightMap, ignore, unreachable } from 'holdfast/std';
 import type { OrderBook } from './core/book.ts';
 import { decodePurchaseRequestState, encodeOrderBookCommand } from './core/commands.ts';
 import type {
@@ -73,7 +73,7 @@ export class OrderReplica {
   readonly #audit: StockAudit;
   readonly #step: (event: PurchaseCoordinatorEvent) => void;
   /** The waiting clients, by the ticket number that identifies each. */
-  readonly #waiting = new Map<number, Customer>();
+  readonly #waiting = new InFlightMap<number, Customer>();
   /** The term in which this replica leads, or undefined if it does not. */
   #leadsIn: number | undefined;
   #lastTicket = 0;

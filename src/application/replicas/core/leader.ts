@@ -1,4 +1,4 @@
-import { type Core, unreachable } from '../../../foundation/std/index.ts';
+import { type Core, InFlightMap, unreachable } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { CheckResult, LeaderEffect, LeaderEvent } from './leader-events.ts';
 
@@ -33,7 +33,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   /**
    * Maps each request, in arrival order, to the replica that it was sent to, or to undefined while it waits.
    */
-  readonly #requests = new Map<Token, string | undefined>();
+  readonly #requests = new InFlightMap<Token, string | undefined>();
   /** The number of requests in flight at the leader. */
   #atLeader = 0;
   /** Replicas with a check in flight. */

@@ -1,4 +1,5 @@
 import type { StateMachine } from 'holdfast/replicated-log';
+import { InFlightMap } from 'holdfast/std';
 import {
   decodeOrderBookCommand,
   encodePurchaseRequestState,
@@ -40,9 +41,9 @@ export class OrderBook implements StateMachine {
    * The unresolved purchases by request id, oldest first: pending purchases, and abandoned purchases until
    * their stock is released.
    */
-  #open = new Map<number, UnresolvedPurchase>();
+  #open = new InFlightMap<number, UnresolvedPurchase>();
   /** The ids of the pending requests, by idempotency key. */
-  #pending = new Map<IdempotencyDigest, number>();
+  #pending = new InFlightMap<IdempotencyDigest, number>();
   /** A request's id is this offset plus the log index of its `intent` command. The offset never decreases. */
   #offset = 0;
   /** The latest request id, or 0 before the first. */
@@ -63,8 +64,7 @@ export class OrderBook implements StateMachine {
 
   /** Every request below this id has an outcome and needs no further catalog call. */
   get settledBelow(): number {
-    for (const request of this.#open.keys()) return request;
-    return this.#lastRequest + 1;
+    return this.#open.oldest?.request ?? this.#lastRequest + 1;
   }
 
   /** Whether this is the latest request, and no other one can hold stock without an order. */
@@ -99,8 +99,8 @@ export class OrderBook implements StateMachine {
   restore(parts: readonly Uint8Array[]): void {
     this.#orders = new OrderTable();
     this.#keys = new OrderIdempotencyKeyIndex();
-    this.#open = new Map();
-    this.#pending = new Map();
+    this.#open = new InFlightMap();
+    this.#pending = new InFlightMap();
     this.#offset = 0;
     this.#lastRequest = 0;
     readOrderBookSnapshot(parts, {

@@ -1,3 +1,4 @@
+import { InFlightMap } from 'holdfast/std';
 import { limits } from '../limits.ts';
 import type { Purchase } from './purchase.ts';
 
@@ -7,8 +8,8 @@ import type { Purchase } from './purchase.ts';
  * but not indefinitely, because the catalog must remember every request since the oldest unreleased one.
  */
 export class CatalogRequestQueue {
-  readonly #takes = new Set<Purchase>();
-  readonly #releases = new Set<Purchase>();
+  readonly #takes = new InFlightMap<Purchase, Purchase>();
+  readonly #releases = new InFlightMap<Purchase, Purchase>();
   #size: number = limits.catalogInFlightMax;
   #inFlight = 0;
   /** The number of reservations sent to the catalog while a release was waiting. */
@@ -16,7 +17,7 @@ export class CatalogRequestQueue {
   #restUntilMs = Number.NEGATIVE_INFINITY;
 
   add(purchase: Purchase): void {
-    (purchase.stage === 'releasing' ? this.#releases : this.#takes).add(purchase);
+    (purchase.stage === 'releasing' ? this.#releases : this.#takes).set(purchase, purchase);
   }
 
   delete(purchase: Purchase): void {
@@ -30,12 +31,12 @@ export class CatalogRequestQueue {
     const isOvertaken = this.#takes.size > 0 && this.#preferred < limits.takesBeforeRelease;
     const isRelease = this.#releases.size > 0 && !isOvertaken;
     this.#preferred = isRelease || this.#releases.size === 0 ? 0 : this.#preferred + 1;
-    for (const purchase of isRelease ? this.#releases : this.#takes) {
-      this.delete(purchase);
-      this.#inFlight += 1;
-      return purchase;
-    }
-    return undefined;
+
+    const purchase = (isRelease ? this.#releases : this.#takes).oldest;
+    if (purchase === undefined) return undefined;
+    this.delete(purchase);
+    this.#inFlight += 1;
+    return purchase;
   }
 
   completed(isSuccess: boolean, nowMs: number): void {

@@ -1,4 +1,4 @@
-import type { Core } from 'holdfast/std';
+import { type Core, InFlightMap } from 'holdfast/std';
 import { limits } from '../limits.ts';
 import type { OrderBook } from './book.ts';
 import { CatalogRequestQueue } from './catalog-queue.ts';
@@ -24,13 +24,13 @@ type OrderRequested = Extract<PurchaseCoordinatorEvent, { type: 'ordered' }>;
  */
 export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, PurchaseCoordinatorEffect> {
   readonly #book: OrderBook;
-  readonly #purchases = new Set<Purchase>();
+  readonly #purchases = new InFlightMap<Purchase, Purchase>();
   /** The purchases that have no outcome yet. */
-  readonly #byKey = new Map<IdempotencyDigest, Purchase>();
-  readonly #byTicket = new Map<number, Purchase>();
+  readonly #byKey = new InFlightMap<IdempotencyDigest, Purchase>();
+  readonly #byTicket = new InFlightMap<number, Purchase>();
   /** Requests in flight, to the log and to the catalog. */
-  readonly #proposed = new Map<number, Purchase>();
-  readonly #inFlight = new Map<number, Purchase>();
+  readonly #proposed = new InFlightMap<number, Purchase>();
+  readonly #inFlight = new InFlightMap<number, Purchase>();
   #queue = new CatalogRequestQueue();
   #isLeading = false;
   #lastId = 0;
@@ -75,7 +75,7 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
         this.#onResponse(event.id, event.result, nowMs);
         return;
       case 'tick':
-        for (const purchase of this.#purchases) this.#advance(purchase, nowMs);
+        for (const purchase of this.#purchases.values()) this.#advance(purchase, nowMs);
     }
   }
 
@@ -94,7 +94,7 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
     this.#isLeading = true;
     for (const open of this.#book.open) {
       const purchase = new Purchase(open, open.isAbandoned ? 'releasing' : 'wanted', nowMs);
-      this.#purchases.add(purchase);
+      this.#purchases.set(purchase, purchase);
       if (open.isAbandoned) this.#queue.add(purchase);
       else this.#byKey.set(purchase.key, purchase);
     }
@@ -123,7 +123,7 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
         this.#advance(known, nowMs);
         return;
       }
-      this.#purchases.add(purchase);
+      this.#purchases.set(purchase, purchase);
       this.#byKey.set(key, purchase);
       this.#propose(purchase, 'proposing', { kind: 'intent', key, name, quantity, offset });
     }
