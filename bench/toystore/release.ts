@@ -11,9 +11,10 @@ import { runJob, type ToystoreJob, type ToystoreJobSample } from './jobs.ts';
 import { orderWrkScriptPath } from './orders.ts';
 import { startToystore } from './store.ts';
 
-const roundCount = 11;
-const runSeconds = 1;
-const warmUpSeconds = 15;
+const roundCount = 15;
+const runSeconds = 2;
+/** V8 optimizes a function after a number of calls, so a warm-up of a fixed time is short on a slow disk. */
+const warmUpRequests = 30_000;
 const failoverCount = 20;
 
 const missScriptPath = path.join(import.meta.dirname, 'misses.lua');
@@ -30,7 +31,8 @@ const method = [
   '`BASELINE=<checkout> npm run bench -- toystore-release`. A whole store of each checkout runs from its',
   'sources, with a cache of one toy. Orders, misses and failovers each get new stores.',
   'wrk loads one store at a time, on loopback.',
-  `Medians of ${roundCount} alternating rounds of ${runSeconds} s, after ${warmUpSeconds} s to warm up.`,
+  `Medians of ${roundCount} alternating rounds of ${runSeconds} s,`,
+  `after ${warmUpRequests} requests to each store to warm up.`,
   'Ratios are within a round. CPU is that of all five processes.',
   `Failover is the time from \`kill -9\` of the leader to the next order,`,
   `${failoverCount} times at each store.`,
@@ -50,6 +52,7 @@ export async function benchToystoreAgainstRelease(): Promise<void> {
   ];
   for (const sameRequests of Map.groupBy(jobs, ({ name }) => name).values()) {
     await withStores(baseline.root, async (stores) => {
+      await warmUpInTurns(must(sameRequests[0], 'a job'), stores);
       for (const job of sameRequests) lines.push(await compareJob(job, stores));
     });
   }
@@ -81,8 +84,16 @@ async function withStores<Result>(
   return await use(stores);
 }
 
+async function warmUpInTurns(job: ToystoreJob, stores: Stores): Promise<void> {
+  let requestsOfSlowest = 0;
+  while (requestsOfSlowest < warmUpRequests) {
+    const ratesPerS: number[] = [];
+    for (const store of stores.values()) ratesPerS.push((await runJob(store, job, runSeconds)).perS);
+    requestsOfSlowest += runSeconds * Math.min(...ratesPerS);
+  }
+}
+
 async function compareJob(job: ToystoreJob, stores: Stores): Promise<string> {
-  for (const store of stores.values()) await runJob(store, job, warmUpSeconds);
   const samples = await runBenchmarkRounds([...stores.keys()], roundCount, (name) =>
     runJob(must(stores.get(name), 'a store'), job, runSeconds),
   );
