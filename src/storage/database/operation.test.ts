@@ -11,3 +11,10 @@ it.each([
 ])('classifies the commented statement %j as %s', (sql, kind) => {
   expect(classifyStatement(sql).kind).toBe(kind);
 });
+
+it.each([
+  ["WITH x(a) AS (SELECT 'z') REPLACE INTO notes SELECT a FROM x", 'write'],
+  ["WITH x(a) AS (SELECT 'z') SELECT replace (a, 'z', 'y') FROM x", 'read'],
+])('classifies %s as %s', (sql, kind) => {
+  expect(classifyStatement(sql).kind).toBe(kind);
+});

@@ -26,7 +26,7 @@ const firstKeyword = /^(?:[\s(]|--.*\r?\n|\/\*(?:(?!\/\*|\*\/)[\s\S])*\*\/)*([a-
 
 export function classifyStatement(sql: string): StatementClassification {
   const keyword = firstKeyword.exec(sql)?.[1]?.toUpperCase() ?? '';
-  if (keyword === 'WITH' && /\b(?<!")(insert|update|delete|merge)\s/i.test(sql)) {
+  if (keyword === 'WITH' && /\b(?<!")(insert|update|delete|merge|replace\s+into)\s/i.test(sql)) {
     return { name: keyword, kind: 'write' };
   }
   return operations.get(keyword) ?? { name: 'OTHER', kind: 'other' };
