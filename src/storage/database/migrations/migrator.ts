@@ -111,7 +111,13 @@ export class Migrator {
   }
 
   /** Applies the pending migrations. If there were none, returns the sum of all owners' schema versions. */
-  async migrate(): Promise<number | undefined> {
+  migrate(): Promise<number | undefined> {
+    // One flush serves all steps, also those before a failed one, and those of a process that was killed. A
+    // crash before the flush loses only whole steps at the end, which then run again.
+    return this.#applyPending().finally(() => this.#options.engine.settled());
+  }
+
+  async #applyPending(): Promise<number | undefined> {
     // Most starts have no migration to apply, and take no lock.
     const checked = await this.check();
     if (lacksRecords(checked)) await this.#adopt();
@@ -128,11 +134,7 @@ export class Migrator {
         });
       });
     }
-    if (history.version >= plan.steps.length) return history.total;
-
-    // One flush serves all steps. A crash before it loses only whole steps at the end, which then run again.
-    await this.#options.engine.settled();
-    return undefined;
+    return history.version < plan.steps.length ? undefined : history.total;
   }
 
   /** The tables that Prisma or Drizzle has created are in the default schema, and later files change them. */

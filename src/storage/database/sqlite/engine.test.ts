@@ -99,6 +99,31 @@ describe('a commit', () => {
     expect(flushes).toHaveBeenCalledTimes(1);
   });
 
+  it('the migrations before a failed one are flushed', async () => {
+    const { writer } = await stage();
+    const flushes = await flushesWith(async () => {});
+
+    const migrating = writer.migrate('library', ['CREATE TABLE a (id {id})', 'DROP TABLE missing']);
+    await expect(migrating).rejects.toThrow('Migration 2');
+    expect(flushes).toHaveBeenCalledTimes(1);
+  });
+
+  it('an instance with no pending migration flushes those that another has left unflushed', async () => {
+    const { writer, reader } = await stage();
+    const flushes = await flushesWith(async () => {});
+    const lastStep = Promise.withResolvers<void>();
+    const first = 'CREATE TABLE a (id {id})';
+
+    const migrating = writer.migrate('library', [first, () => lastStep.promise]);
+    await expect.poll(() => reader.schemaVersion('library')).toBe(1);
+    expect(flushes).not.toHaveBeenCalled();
+    await reader.migrate('library', [first]);
+    expect(flushes).toHaveBeenCalledTimes(1);
+
+    lastStep.resolve();
+    await migrating;
+  });
+
   it('a migration is not acknowledged if the file is deleted while it runs', async () => {
     const { file, writer } = await stage();
 
