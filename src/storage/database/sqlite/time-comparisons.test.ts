@@ -31,6 +31,15 @@ it.each([
   "SELECT * FROM links WHERE coalesce(ends, '9999') > CURRENT_TIMESTAMP",
   'SELECT * FROM links WHERE coalesce(ends, CURRENT_TIMESTAMP) >= CURRENT_TIMESTAMP',
   "SELECT token FROM links GROUP BY token HAVING max(ends) > datetime('now')",
+  'SELECT datetime(ends) AS ends FROM links WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT datetime(ends) AS ends FROM (SELECT ends FROM links) WHERE ends > CURRENT_TIMESTAMP',
+  'WITH open AS (SELECT * FROM links) SELECT * FROM open WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM native WHERE token IN (SELECT token FROM links WHERE ends > CURRENT_TIMESTAMP)',
+  'SELECT * FROM links WHERE token IN (SELECT token FROM native) AND ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM links WHERE EXISTS (SELECT 1 WHERE ends > CURRENT_TIMESTAMP)',
+  'SELECT * FROM native UNION SELECT * FROM links WHERE ends > CURRENT_TIMESTAMP',
+  'INSERT INTO links SELECT * FROM native WHERE 1 ' +
+    'ON CONFLICT DO UPDATE SET token = 1 WHERE ends > CURRENT_TIMESTAMP',
 ])('refuses %s', async (text) => {
   const db = await open();
 
@@ -48,6 +57,14 @@ it.each([
   'SELECT token FROM native n JOIN links USING (token) WHERE n.ends > CURRENT_TIMESTAMP',
   "UPDATE native SET ends = CURRENT_TIMESTAMP WHERE token IN (SELECT token FROM links) AND token = 'new' " +
     'RETURNING token',
+  'SELECT token FROM links WHERE token IN (SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP)',
+  'SELECT token FROM links WHERE EXISTS ' +
+    '(SELECT 1 FROM native WHERE native.token = links.token AND ends > CURRENT_TIMESTAMP)',
+  'SELECT token FROM (SELECT token, datetime(ends) AS ends FROM links) WHERE ends > CURRENT_TIMESTAMP',
+  'WITH l AS (SELECT token, datetime(ends) AS ends FROM links) ' +
+    'SELECT token FROM l WHERE l.ends > CURRENT_TIMESTAMP',
+  'SELECT token FROM links WHERE 0 UNION SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP',
+  'INSERT INTO links (token) SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP RETURNING token',
 ])('finds the link that has not expired with %s', async (text) => {
   const db = await open();
   const link = (token, aheadMs) => ({ token, ends: new Date(Date.now() + aheadMs) });
@@ -85,6 +102,11 @@ it.each([
     table: 'native',
     schema: ['CREATE TRIGGER copy AFTER INSERT ON links BEGIN UPDATE native SET ends = NEW.ends; END'],
   },
+  {
+    write: 'UPDATE native SET ends = ?',
+    table: 'search',
+    schema: ["CREATE VIRTUAL TABLE search USING fts5(ends, content='native')"],
+  },
 ])('refuses a column of $table as soon as $write stores a Date in it', async ({ write, table, schema }) => {
   const db = await open(...schema);
   const select = `SELECT 1 FROM ${table} WHERE ends > CURRENT_TIMESTAMP`;
@@ -92,6 +114,19 @@ it.each([
 
   await db.executeQuery(CompiledQuery.raw(write, [new Date()]));
   await expect(selectRows(db, select)).rejects.toThrow(`${table}.ends holds ISO times`);
+});
+
+it.each([
+  ['UPDATE native SET token = ?', 'UPDATE native SET ends = token'],
+  ['INSERT INTO links (ends) VALUES (?)', 'INSERT INTO native SELECT * FROM links'],
+])('refuses a column as soon as the Date of %s is copied into it by %s', async (write, copy) => {
+  const db = await open();
+  const select = 'SELECT 1 FROM native WHERE ends > CURRENT_TIMESTAMP';
+  await selectRows(db, select);
+
+  await db.executeQuery(CompiledQuery.raw(write, [new Date()]));
+  await selectRows(db, copy);
+  await expect(selectRows(db, select)).rejects.toThrow('native.ends holds ISO times');
 });
 
 it.each(['INSERT INTO links (ends) VALUES (?)', 'UPDATE native SET token = ?'])(

@@ -8,6 +8,7 @@ import { limits } from '../limits.ts';
 import { changesSchema, type StatementClassification } from '../operation.ts';
 import { quoteIdentifier, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import { columnTypePlaceholders, isTimestampText } from '../values/types.ts';
+import { type ComparedColumn, comparedColumnsOf } from './compared-columns.ts';
 
 type Send = (statement: SqlStatement) => Promise<StatementResult>;
 
@@ -15,7 +16,7 @@ interface ColumnRow {
   readonly table: string;
   readonly name: string;
   readonly type: string;
-  /** 1 if a write can reach the column unnamed: through a view, an expression, a trigger or a key. */
+  /** 1 if a write can reach it unnamed: by a view, a virtual table, an expression, a trigger or a key. */
   readonly isIndirect: number;
 }
 
@@ -23,6 +24,8 @@ interface AcceptedStatement {
   /** The columns that the statement compares with SQLite's times. */
   readonly columns: readonly ColumnRow[];
   readonly untilMs: number;
+  /** Whether Holdfast's format has been written anywhere since, from where any later write may copy it. */
+  followsTimeWrite: boolean;
 }
 
 const mentionsSqliteTime = /current_timestamp|datetime\s*\(/i;
@@ -48,14 +51,15 @@ export class TimeComparisonGuard {
   noteWrite({ sql, parameters }: SqlStatement, { name: verb }: StatementClassification): void {
     if (changesSchema(verb)) this.#accepted.clear();
     if (this.#accepted.size === 0) return;
-    if (!parameters.some(isTimestampText) && !/T(\d\d|%H):/.test(sql)) return;
 
+    const writesTime = parameters.some(isTimestampText) || /T(\d\d|%H):/.test(sql);
     const isNamed = (name: string): boolean => sql.toLowerCase().includes(name.toLowerCase());
     // An INSERT need not name its columns.
     const mayBeWritten = ({ table, name, isIndirect }: ColumnRow): boolean =>
       isIndirect === 1 || (isNamed(table) && (verb !== 'UPDATE' || isNamed(name)));
-    for (const [accepted, { columns }] of this.#accepted) {
-      if (columns.some(mayBeWritten)) this.#accepted.delete(accepted);
+    for (const [text, accepted] of this.#accepted) {
+      accepted.followsTimeWrite ||= writesTime;
+      if (accepted.followsTimeWrite && accepted.columns.some(mayBeWritten)) this.#accepted.delete(text);
     }
   }
 
@@ -63,80 +67,29 @@ export class TimeComparisonGuard {
     const outline = stripSqlLiteralsAndComments(sql).replaceAll(/[`[\]]/g, '');
 
     const columns: ColumnRow[] = [];
-    for (const reference of comparedColumnsOf(outline)) {
-      columns.push(...(await columnsOf(reference, outline, send)));
+    for (const compared of comparedColumnsOf(outline)) {
+      columns.push(...(await columnsOf(compared, outline, send)));
     }
     for (const column of columns) {
       if (await hasHoldfastFormat(column, send)) throw comparisonError(column);
     }
 
     if (this.#accepted.size >= limits.checkedStatementsMax) this.#accepted.clear();
-    this.#accepted.set(sql, { columns, untilMs: this.#clock.nowMs() + limits.timeComparisonRecheckMs });
+    const untilMs = this.#clock.nowMs() + limits.timeComparisonRecheckMs;
+    this.#accepted.set(sql, { columns, untilMs, followsTimeWrite: false });
   }
 }
 
-const sqliteTime = /\bcurrent_timestamp\b|\bdatetime ?\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)/g;
-
-/** Parentheses after an operator or a keyword only group, unlike those of a function call. */
-const columnInParentheses =
-  /(?<=(?:[(,<>=]|\b(?:select|where|having|on|when|and|or|not)) ?)\( ?([\w.]+) ?\)/g;
-
-// In these patterns, § stands for a time in SQLite's format.
-const column = String.raw`(?<![\w.])((?:\w+\.)*[a-z_]\w*)(?![\w.]| ?\()`;
-const operator = ' ?(?:[<>!=]=|<>|[<>=]| is(?: not)? | (?:not )?between ) ?';
-const firstBound = ' (?:not )?between (?:(?! and ).)* and ';
-const comparisons = [
-  `${column}(?:${operator}|${firstBound})§`,
-  `§${operator}${column}`,
-  `§${firstBound}${column}`,
-].map((source) => new RegExp(source, 'g'));
-
-/** Matches a call of a function that returns one of its arguments as it is. */
-const choosingCall = /\b(?:coalesce|ifnull|nullif|min|max) ?\(((?:[^()]|\([^()]*\))*)\)/g;
-
-const isSqliteTime = (argument: string): boolean => argument === '§';
-const isColumn = (argument: string): boolean => /^[a-z_][\w.]*$/.test(argument);
-
-/** Returns the bare columns, with their qualifiers, that a statement compares with SQLite's times. */
-function comparedColumnsOf(outline: string): Set<string> {
-  const marked = outline.replaceAll(sqliteTime, '§').replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§');
-
-  // A call such as coalesce(ends, §) may return either, so both readings are checked.
-  const readings = [
-    withChosenArguments(marked, isSqliteTime, isColumn),
-    withChosenArguments(marked, isColumn, isSqliteTime),
-  ].map((reading) =>
-    reading
-      .replaceAll(columnInParentheses, ' $1 ')
-      .replaceAll(/ {2,}/g, ' ')
-      // An assignment is not a comparison.
-      .replaceAll(/(\bset|(?<=\bset\b.*),) ?\w+ ?= ?§/g, '$1'),
-  );
-
-  const matches = readings.flatMap((reading) => comparisons.flatMap((each) => [...reading.matchAll(each)]));
-  return new Set(matches.flatMap(([, reference]) => reference ?? []));
-}
-
-type IsWanted = (argument: string) => boolean;
-
-/** Replaces each choosing call with one of its arguments: a preferred one, or else an accepted one. */
-function withChosenArguments(outline: string, isPreferred: IsWanted, isAccepted: IsWanted): string {
-  return outline.replaceAll(choosingCall, (call, list: string) => {
-    const given = withChosenArguments(list, isPreferred, isAccepted)
-      .replaceAll(/\([^()]*\)/g, '()')
-      .split(',')
-      .map((argument) => argument.trim());
-    const chosen = given.find(isPreferred) ?? given.find(isAccepted);
-    return chosen === undefined ? call : ` ${chosen} `;
-  });
-}
-
 /** Finds the columns that a reference may mean, among the tables and views that the statement names. */
-async function columnsOf(reference: string, outline: string, send: Send): Promise<readonly ColumnRow[]> {
+async function columnsOf(
+  { reference, query, isAliasOfSqliteTime }: ComparedColumn,
+  outline: string,
+  send: Send,
+): Promise<readonly ColumnRow[]> {
   const [name, qualifier] = reference.split('.').reverse();
   const { rows } = await send({
     sql: `SELECT t.name AS "table", c.name, lower(c.type) AS type,
-        t.type = 'view' OR c.hidden > 0 OR EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'trigger')
+        t.rootpage = 0 OR c.hidden > 0 OR EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'trigger')
           OR c.name IN (SELECT "from" FROM pragma_foreign_key_list(t.name)) AS isIndirect
       FROM sqlite_master t, pragma_table_xinfo(t.name) c
       WHERE t.type IN ('table', 'view') AND lower(t.name) IN (SELECT value FROM json_each(?))
@@ -147,8 +100,13 @@ async function columnsOf(reference: string, outline: string, send: Send): Promis
 
   const isQualifiedBy = ({ table }: ColumnRow): boolean =>
     table.toLowerCase() === qualifier || new RegExp(`\\b${table} (as )?${qualifier}\\b`, 'i').test(outline);
-  const qualified = qualifier === undefined ? [] : columns.filter(isQualifiedBy);
-  return qualified.length > 0 ? qualified : columns;
+  // As in SQL, a bare name means a table of its own query before any other. A qualifier adds no table.
+  const ownNames: readonly string[] = query.match(/\b\w+\b(?!\.)/g) ?? [];
+  const isInQuery = ({ table }: ColumnRow): boolean => ownNames.includes(table.toLowerCase());
+
+  const nearest = columns.filter(qualifier === undefined ? isInQuery : isQualifiedBy);
+  if (nearest.length > 0) return nearest;
+  return isAliasOfSqliteTime ? [] : columns;
 }
 
 async function hasHoldfastFormat({ table, name, type }: ColumnRow, send: Send): Promise<boolean> {
