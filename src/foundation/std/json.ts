@@ -10,6 +10,7 @@ export function jsonOrUndefined(text: string): unknown {
 /**
  * @internal Serializes a value that `JSON.parse` gives back as it is. Only undefined fields are left out.
  * Throws `errorOf(part)` for any other value, and for a key or a string that `isStorableText` rejects.
+ * Each field is read twice, so a getter must return the same value both times.
  */
 export function exactJsonTextOf(
   value: unknown,
