@@ -7,11 +7,10 @@ import { median, medianRatio, rotateCandidatesForRound } from '../measure/rounds
 import type { Subject } from './subject.ts';
 import { subjects } from './subjects/index.ts';
 
-/** Another round begins while there have been fewer than `rounds`, and they took less than `withinMs`. */
-const roundBudgets = [
-  { rounds: 3, withinMs: 10_000 },
-  { rounds: 15, withinMs: 3_000 },
-];
+const roundsMin = 3;
+const roundsMax = 15;
+/** After this long, no round begins beyond the minimum. */
+const subjectBudgetMs = 5_000;
 
 const ownRoot = path.resolve(import.meta.dirname, '../..');
 
@@ -54,7 +53,7 @@ async function measure(subject: Subject, baselineRoot: string | undefined): Prom
 
   const startMs = performance.now();
   const isInBudget = (round: number): boolean =>
-    roundBudgets.some(({ rounds, withinMs }) => round <= rounds && performance.now() - startMs < withinMs);
+    round <= roundsMin || (round <= roundsMax && performance.now() - startMs < subjectBudgetMs);
   for (let round = 1; isInBudget(round); round++) {
     for (const index of subject.sizes.keys()) {
       for (const { child, timesMs } of rotateCandidatesForRound(round, candidates)) {
@@ -112,8 +111,11 @@ function responseOf(child: ChildProcess): Promise<number> {
 const method = [
   '`npm run bench -- scale`. `SUBJECTS=<regular expression>` chooses subjects by name, and writes no file.',
   'A subject runs in a process of its own, and so do its peer and the checkout in `BASELINE`. They take',
-  'turns, after a warm-up at the first size. Figures are medians of the rounds, and ratios are taken within',
+  'turns, after a warm-up at each size. Figures are medians of the rounds, and ratios are taken within',
   'a round. A subject whose name ends in CPU gives the user and system time of one operation, in the',
-  'process that serves it. The others give elapsed time, which for a command and for the warehouse includes',
-  'the start of the process. [The subjects](../scale/subjects) have the inputs.',
+  "process that serves it, so without PostgreSQL's. The others give elapsed time, which for a command and",
+  'for the warehouse includes the start of the process. [The subjects](../scale/subjects) have the inputs.',
+  '',
+  'The peers do less. node:sqlite keeps no history of migrations. Fastify has no gateway and does not',
+  'validate a form, but it writes even a small file to disk, which Holdfast keeps in memory.',
 ];

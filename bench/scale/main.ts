@@ -4,7 +4,7 @@ import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import type { Trial } from './subject.ts';
 
-const warmUpMs = 800;
+const warmUpMs = 1_500;
 
 const parentURL = pathToFileURL('package.json').href;
 registerHooks({
@@ -22,8 +22,11 @@ await using cleanup = new AsyncDisposableStack();
 const trials: Trial[] = [];
 for (const size of subject.sizes) trials.push(await prepare(size, cleanup));
 
-const warmUpEndMs = performance.now() + warmUpMs;
-while (performance.now() < warmUpEndMs) await trials[0]?.();
+// Some subjects start a server for each size.
+for (const trial of trials) {
+  const endMs = performance.now() + warmUpMs;
+  while (performance.now() < endMs) await trial();
+}
 
 process.send?.('ready');
 for await (const [index] of on(process, 'message', { close: ['disconnect'] })) {

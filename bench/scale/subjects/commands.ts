@@ -44,11 +44,18 @@ function preparing(command: string, system: System): Prepare {
   };
 }
 
-export const commandSubjects: readonly Subject[] = (['SQLite', 'PostgreSQL'] as const).flatMap((system) =>
-  ['status', 'migrate', 'types'].map((command) => ({
-    name: `db ${command} on ${system}`,
-    unit: 'services',
-    sizes: [3, 30],
-    prepare: preparing(command, system),
-  })),
-);
+const subjectOf = (command: string, system: System): Subject => ({
+  name: `db ${command} on ${system}`,
+  unit: 'services',
+  sizes: [3, 30],
+  prepare: preparing(command, system),
+});
+
+/** `db types` does not read the services' databases, so one system is enough for it. */
+export const commandSubjects: readonly Subject[] = [
+  subjectOf('status', 'SQLite'),
+  subjectOf('migrate', 'SQLite'),
+  subjectOf('types', 'SQLite'),
+  subjectOf('status', 'PostgreSQL'),
+  subjectOf('migrate', 'PostgreSQL'),
+];

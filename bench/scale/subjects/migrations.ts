@@ -33,10 +33,10 @@ const withHoldfast: Migrate = async (file, folder) => {
   await database.destroy();
 };
 
-/** Each file is a durable transaction, as it is with Holdfast. */
+/** As with Holdfast, each file is a transaction, and they are flushed together: here by the close. */
 const withPlainSqlite: Migrate = async (file, _, scripts) => {
   using database = new DatabaseSync(file);
-  database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
+  database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
   for (const script of scripts) database.exec(`BEGIN; ${readFileSync(script, 'utf8')} COMMIT`);
 };
 
