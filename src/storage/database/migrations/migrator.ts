@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Kysely, sql, type Transaction } from 'kysely';
-import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { describeError, HoldfastError, ignore } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../bookkeeping.ts';
 import type { ConnectionOptions } from '../connection.ts';
 import { kyselyPropsOf } from '../dialect.ts';
@@ -111,10 +111,18 @@ export class Migrator {
   }
 
   /** Applies the pending migrations. If there were none, returns the sum of all owners' schema versions. */
-  migrate(): Promise<number | undefined> {
-    // One flush serves all steps, also those before a failed one, and those of a process that was killed. A
-    // crash before the flush loses only whole steps at the end, which then run again.
-    return this.#applyPending().finally(() => this.#options.engine.settled());
+  async migrate(): Promise<number | undefined> {
+    const { engine } = this.#options;
+    try {
+      const total = await this.#applyPending();
+      // One flush serves all steps. A crash before it loses only whole steps at the end, which run again.
+      if (total === undefined) await engine.settled();
+      return total;
+    } finally {
+      // Flushes the steps before a failed one, and those of a killed process. A failure here must neither
+      // hide the error of a step, nor keep a program from reading.
+      await engine.settled().catch(ignore);
+    }
   }
 
   async #applyPending(): Promise<number | undefined> {

@@ -124,6 +124,17 @@ describe('a commit', () => {
     await migrating;
   });
 
+  it('a failed flush fails only a run of migrations that has succeeded', async () => {
+    const { writer } = await stage();
+    const { writer: other } = await stage();
+    await flushesWith(() => Promise.reject(new Error('no space')));
+    const first = 'CREATE TABLE a (id {id})';
+
+    await expect(writer.migrate('library', [first, 'DROP TABLE missing'])).rejects.toThrow('Migration 2');
+    await expect(other.migrate('library', [first])).rejects.toThrow('cannot be used');
+    await expect(other.migrate('library', [first])).resolves.toBeUndefined();
+  });
+
   it('a migration is not acknowledged if the file is deleted while it runs', async () => {
     const { file, writer } = await stage();
 
