@@ -3,20 +3,18 @@
 export interface ComparedColumn {
   /** The name as written, with its qualifiers. */
   readonly reference: string;
-  /** The query in which the comparison stands, without its subqueries. */
-  readonly query: string;
-  /** Whether another query gives this name to a time in SQLite's format, as in `datetime(ends) AS ends`. */
-  readonly isAliasOfSqliteTime: boolean;
+  /** The tables of the query in which the comparison stands, without those of its subqueries. */
+  readonly ownTables: readonly string[];
 }
 
 const sqliteTime = /\bcurrent_timestamp\b|\bdatetime ?\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)/g;
 
 /** Parentheses after an operator or a keyword only group, unlike those of a function call. */
 const columnInParentheses =
-  /(?<=(?:[(,<>=]|\b(?:select|where|having|on|when|and|or|not)) ?)\( ?([\w.]+) ?\)/g;
+  /(?<=(?:[(,<>=]|\b(?:select|where|having|on|when|and|or|not)) ?)\( ?([\w.¦]+) ?\)/g;
 
-// In these patterns, § stands for a time in SQLite's format.
-const column = String.raw`(?<![\w.])((?:\w+\.)*[a-z_]\w*)(?![\w.]| ?\()`;
+// In these patterns, § stands for a time in SQLite's format, and a¦b for either of two columns.
+const column = String.raw`(?<![\w.¦])([a-z_][\w.¦]*)(?![\w.¦]| ?\()`;
 const operator = ' ?(?:[<>!=]=|<>|[<>=]| is(?: not)? | (?:not )?between ) ?';
 const firstBound = ' (?:not )?between (?:(?! and ).)* and ';
 const comparisons = [
@@ -29,49 +27,61 @@ const comparisons = [
 const choosingCall = /\b(?:coalesce|ifnull|nullif|min|max) ?\(((?:[^()]|\([^()]*\))*)\)/g;
 
 const isSqliteTime = (argument: string): boolean => argument === '§';
-const isColumn = (argument: string): boolean => /^[a-z_][\w.]*$/.test(argument);
+const isColumn = (argument: string): boolean => /^[a-z_][\w.¦]*$/.test(argument);
+
+/** Each of these begins a clause that does not see the tables before it. */
+const scopeStart = /;|\b(?=select\b|on conflict\b|returning\b)/;
+const tableName = /(?<=(?:\b(?:from|join|update|into) |, ?))\w+\b(?!\.)/g;
+const commonTableName = /\w+(?= as ?\()/g;
 
 /** Takes a statement in lower case, without comments, quotes or the text of strings. */
 export function comparedColumnsOf(outline: string): ComparedColumn[] {
   const marked = outline.replaceAll(sqliteTime, '§').replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§');
-  const queries = queriesOf(marked);
+  const { outermost, subqueries } = separateSubqueries(marked);
+  const commonTables = new Set(marked.match(commonTableName));
 
-  return queries.flatMap((query) => {
-    const aliases = queries.filter((other) => other !== query).flatMap(aliasesOfSqliteTimesIn);
-    return [...referencesOf(query)].map((reference) => {
-      const name = reference.slice(reference.lastIndexOf('.') + 1);
-      return { reference, query, isAliasOfSqliteTime: aliases.includes(name) };
+  const comparedInScope = (scope: string): ComparedColumn[] => {
+    const ownTables = (scope.match(tableName) ?? []).filter((name) => !commonTables.has(name));
+    return [...referencesOf(scope)].flatMap((reference) => {
+      const subquery = subqueries.get(reference);
+      if (subquery === undefined) return [{ reference, ownTables }];
+      // A comparison with a subquery is one with the column that it selects.
+      return comparedInQuery(subquery.replaceAll(' from ', ' = § from '));
     });
-  });
+  };
+  const comparedInQuery = (query: string): ComparedColumn[] =>
+    query.split(scopeStart).flatMap(comparedInScope);
+
+  return [outermost, ...subqueries.values()].flatMap(comparedInQuery);
 }
 
-const aliasesOfSqliteTimesIn = (query: string): string[] => query.match(/(?<=§ as )\w+/g) ?? [];
-
-/** Splits a statement into the parts that each have their own tables. A subquery leaves `()` behind. */
-function queriesOf(outline: string): string[] {
-  const subqueries: string[] = [];
+/** Replaces each subquery with a name, and returns the subqueries by that name. */
+function separateSubqueries(outline: string): { outermost: string; subqueries: Map<string, string> } {
+  const subqueries = new Map<string, string>();
   const enclosing: string[] = [];
   let current = '';
   for (const token of outline.split(/([()])/)) {
     if (token === '(') {
       enclosing.push(current);
       current = '';
-    } else if (token === ')') {
-      const isSubquery = /^ ?(select|with)\b/.test(current);
-      if (isSubquery) subqueries.push(current);
-      current = `${enclosing.pop() ?? ''}(${isSubquery ? '' : current})`;
-    } else {
+    } else if (token !== ')') {
       current += token;
+    } else if (/^ ?(select|with)\b/.test(current)) {
+      const name = `_subquery_${subqueries.size}`;
+      subqueries.set(name, current);
+      current = `${enclosing.pop() ?? ''} ${name} `;
+    } else {
+      current = `${enclosing.pop() ?? ''}(${current})`;
     }
   }
-  return [...subqueries, current].flatMap((query) => query.split(/\b(?=select\b|on conflict\b)/));
+  return { outermost: current, subqueries };
 }
 
-function referencesOf(query: string): Set<string> {
+function referencesOf(scope: string): Set<string> {
   // A call such as coalesce(ends, §) may return either, so both readings are checked.
   const readings = [
-    withChosenArguments(query, isSqliteTime, isColumn),
-    withChosenArguments(query, isColumn, isSqliteTime),
+    withChosenArguments(scope, isSqliteTime, isColumn),
+    withChosenArguments(scope, isColumn, isSqliteTime),
   ].map((reading) =>
     reading
       .replaceAll(columnInParentheses, ' $1 ')
@@ -81,19 +91,19 @@ function referencesOf(query: string): Set<string> {
   );
 
   const matches = readings.flatMap((reading) => comparisons.flatMap((each) => [...reading.matchAll(each)]));
-  return new Set(matches.flatMap(([, reference]) => reference ?? []));
+  return new Set(matches.flatMap(([, reference]) => reference?.split('¦') ?? []));
 }
 
 type IsWanted = (argument: string) => boolean;
 
-/** Replaces each choosing call with one of its arguments: a preferred one, or else an accepted one. */
+/** Replaces each choosing call with its preferred arguments, or else with its accepted ones. */
 function withChosenArguments(outline: string, isPreferred: IsWanted, isAccepted: IsWanted): string {
   return outline.replaceAll(choosingCall, (call, list: string) => {
     const given = withChosenArguments(list, isPreferred, isAccepted)
       .replaceAll(/\([^()]*\)/g, '()')
       .split(',')
       .map((argument) => argument.trim());
-    const chosen = given.find(isPreferred) ?? given.find(isAccepted);
-    return chosen === undefined ? call : ` ${chosen} `;
+    const chosen = new Set(given.filter(given.some(isPreferred) ? isPreferred : isAccepted));
+    return chosen.size === 0 ? call : ` ${[...chosen].join('¦')} `;
   });
 }

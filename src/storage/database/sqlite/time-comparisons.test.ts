@@ -29,6 +29,7 @@ it.each([
   'SELECT * FROM links WHERE ends > coalesce(token, CURRENT_TIMESTAMP)',
   "SELECT * FROM links WHERE ends > ifnull(nullif(token, ''), datetime('now'))",
   "SELECT * FROM links WHERE coalesce(ends, '9999') > CURRENT_TIMESTAMP",
+  'SELECT * FROM links WHERE coalesce(token, ends) > CURRENT_TIMESTAMP',
   'SELECT * FROM links WHERE coalesce(ends, CURRENT_TIMESTAMP) >= CURRENT_TIMESTAMP',
   "SELECT token FROM links GROUP BY token HAVING max(ends) > datetime('now')",
   'SELECT datetime(ends) AS ends FROM links WHERE ends > CURRENT_TIMESTAMP',
@@ -38,6 +39,13 @@ it.each([
   'SELECT * FROM links WHERE token IN (SELECT token FROM native) AND ends > CURRENT_TIMESTAMP',
   'SELECT * FROM links WHERE EXISTS (SELECT 1 WHERE ends > CURRENT_TIMESTAMP)',
   'SELECT * FROM native UNION SELECT * FROM links WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT datetime(ends) AS ends FROM native UNION SELECT ends FROM links) ' +
+    'WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT * FROM links) AS native WHERE ends > CURRENT_TIMESTAMP',
+  'WITH native AS (SELECT * FROM links) SELECT * FROM native WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM native WHERE (SELECT ends FROM links WHERE token = native.token) > CURRENT_TIMESTAMP',
+  "SELECT * FROM native WHERE CURRENT_TIMESTAMP < coalesce((SELECT max(ends) FROM links), '')",
+  'INSERT INTO links SELECT * FROM native RETURNING ends < CURRENT_TIMESTAMP',
   'INSERT INTO links SELECT * FROM native WHERE 1 ' +
     'ON CONFLICT DO UPDATE SET token = 1 WHERE ends > CURRENT_TIMESTAMP',
 ])('refuses %s', async (text) => {
@@ -60,9 +68,11 @@ it.each([
   'SELECT token FROM links WHERE token IN (SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP)',
   'SELECT token FROM links WHERE EXISTS ' +
     '(SELECT 1 FROM native WHERE native.token = links.token AND ends > CURRENT_TIMESTAMP)',
-  'SELECT token FROM (SELECT token, datetime(ends) AS ends FROM links) WHERE ends > CURRENT_TIMESTAMP',
-  'WITH l AS (SELECT token, datetime(ends) AS ends FROM links) ' +
-    'SELECT token FROM l WHERE l.ends > CURRENT_TIMESTAMP',
+  'SELECT token FROM (SELECT token, datetime(ends) AS due FROM links) WHERE due > CURRENT_TIMESTAMP',
+  'SELECT token FROM links l WHERE (SELECT ends FROM native WHERE token = l.token) > CURRENT_TIMESTAMP',
+  'SELECT token FROM native n ' +
+    'WHERE (SELECT datetime(ends) FROM links WHERE token = n.token) > CURRENT_TIMESTAMP',
+  'SELECT token FROM native AS links WHERE ends > CURRENT_TIMESTAMP',
   'SELECT token FROM links WHERE 0 UNION SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP',
   'INSERT INTO links (token) SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP RETURNING token',
 ])('finds the link that has not expired with %s', async (text) => {
@@ -142,6 +152,17 @@ it.each(['INSERT INTO links (ends) VALUES (?)', 'UPDATE native SET token = ?'])(
     expect(guard.check(select, send)).toBeUndefined();
   },
 );
+
+it('resolves the names in each statement of a trigger apart', async () => {
+  const triggerOn = (table) =>
+    `CREATE TRIGGER purge AFTER INSERT ON links BEGIN UPDATE links SET token = lower(token);
+      DELETE FROM ${table} WHERE ends < CURRENT_TIMESTAMP; END`;
+
+  await expect(open(triggerOn('links'))).rejects.toThrow('links.ends holds ISO times');
+  const db = await open(triggerOn('native'));
+  await selectRows(db, "INSERT INTO links (token) VALUES ('any')");
+  expect(await selectRows(db, 'SELECT token FROM native')).toEqual([{ token: 'new' }]);
+});
 
 it('refuses such a migration, unless it is marked to run', async () => {
   const purge = 'DELETE FROM links WHERE ends < CURRENT_TIMESTAMP';

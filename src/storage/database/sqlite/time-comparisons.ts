@@ -82,7 +82,7 @@ export class TimeComparisonGuard {
 
 /** Finds the columns that a reference may mean, among the tables and views that the statement names. */
 async function columnsOf(
-  { reference, query, isAliasOfSqliteTime }: ComparedColumn,
+  { reference, ownTables }: ComparedColumn,
   outline: string,
   send: Send,
 ): Promise<readonly ColumnRow[]> {
@@ -100,13 +100,11 @@ async function columnsOf(
 
   const isQualifiedBy = ({ table }: ColumnRow): boolean =>
     table.toLowerCase() === qualifier || new RegExp(`\\b${table} (as )?${qualifier}\\b`, 'i').test(outline);
-  // As in SQL, a bare name means a table of its own query before any other. A qualifier adds no table.
-  const ownNames: readonly string[] = query.match(/\b\w+\b(?!\.)/g) ?? [];
-  const isInQuery = ({ table }: ColumnRow): boolean => ownNames.includes(table.toLowerCase());
+  const isOwn = ({ table }: ColumnRow): boolean => ownTables.includes(table.toLowerCase());
 
-  const nearest = columns.filter(qualifier === undefined ? isInQuery : isQualifiedBy);
-  if (nearest.length > 0) return nearest;
-  return isAliasOfSqliteTime ? [] : columns;
+  // As in SQL, a bare name means a table of its own query before any other.
+  const nearest = columns.filter(qualifier === undefined ? isOwn : isQualifiedBy);
+  return nearest.length > 0 ? nearest : columns;
 }
 
 async function hasHoldfastFormat({ table, name, type }: ColumnRow, send: Send): Promise<boolean> {
