@@ -7,7 +7,7 @@ import { median, medianRatio, rotateCandidatesForRound } from '../measure/rounds
 import type { Subject } from './subject.ts';
 import { subjects } from './subjects/index.ts';
 
-const roundsMin = 3;
+const roundsMin = 4;
 const roundsMax = 15;
 /** After this long, no round begins beyond the minimum. */
 const subjectBudgetMs = 5_000;
