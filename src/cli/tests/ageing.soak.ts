@@ -21,10 +21,12 @@ const noise = { MiB: 4, files: 4, descriptors: 8, 'ms of CPU': 200, rows: 3 };
 const boundedElsewhere = [
   'authen.sqlite changes, rows',
   'authen.sqlite holdfast_events, rows',
+  'authen.sqlite holdfast_idempotency, rows',
   'authen.sqlite sign_in_attempts, rows',
   'booking.sqlite erased_users, rows',
   'booking.sqlite holdfast_event_receipts, rows',
   'chat.sqlite changed_users, rows',
+  'gateway.sqlite gateway_revocations, rows',
 ];
 
 const isLog = ({ path }) => path.startsWith('logs/');
