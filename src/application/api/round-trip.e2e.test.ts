@@ -171,6 +171,11 @@ describe.each([
   });
 });
 
+it('keeps a lone surrogate in the query of the fetch client', async () => {
+  const input = { tags: ['half of 😀'.slice(0, -1)] };
+  expect(await createFetchClient(Notes, { baseUrl: app.address('notes') }).list(input)).toEqual(input);
+});
+
 it.each([
   ['page', { slug: 'notes' }, 'slug'],
   ['page', { slug: 'health' }, 'slug'],

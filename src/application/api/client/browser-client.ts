@@ -122,6 +122,9 @@ const urlCheck: LossyEncodingCheck['urlCheck'] = (schema) => {
       return value.length > 0 && value.every((item) => !Array.isArray(item) && isUnambiguous(item, items));
     }
 
+    // A URL cannot encode a lone surrogate.
+    if (typeof value === 'string' && !value.isWellFormed()) return false;
+
     const expectedType = type === 'integer' ? 'number' : type;
     return value !== null && typeof value === expectedType;
   };
