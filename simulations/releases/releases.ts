@@ -39,7 +39,7 @@ export const releaseTestCases: readonly ReleaseTestCase[] = [
   {
     name: 'a renamed consumer',
     change: 'consumer:books.tally',
-    failure: /The ledger and the orders differ/,
+    failure: /books-1 cannot start the new release.*formerName: 'tally'/,
     unsafe: [['books.ts', 'tally: {', 'bookSale: {']],
     safe: [['books.ts', 'tally: {', "bookSale: { formerName: 'tally',"]],
   },
