@@ -10,7 +10,7 @@ import {
 
 const peekBytes = 16 * 1024;
 
-/** @internal The first chunks of a journal's latest snapshot, or its first records if it has none. */
+/** @internal The first chunks of a journal's latest snapshot, or else the first records of each segment. */
 export interface JournalBeginning {
   readonly isSnapshot: boolean;
   readonly payloads: readonly Uint8Array[];
@@ -28,15 +28,19 @@ function* readBeginning(disk: Disk, folder: string): DiskCoroutine<JournalBeginn
   const names = yield* awaitDiskOperation<readonly string[]>((done) => disk.list(folder, done));
   const { snapshots, segments } = parseJournalFileNames(names);
   const snapshot = snapshots.map(snapshotFileName).at(-1);
-  const name = snapshot ?? segments.map(segmentFileName).at(0);
-  if (name === undefined) return { isSnapshot: false, payloads: [] };
 
-  const file = yield* awaitDiskOperation<DiskFile>((done) =>
-    disk.open(`${folder}/${name}`, { create: false }, done),
-  );
+  // Each start begins a segment, so the first one may hold almost nothing.
+  const payloads: Uint8Array[] = [];
+  for (const name of snapshot === undefined ? segments.map(segmentFileName) : [snapshot]) {
+    payloads.push(...(yield* readFirstPayloads(disk, `${folder}/${name}`)));
+  }
+  return { isSnapshot: snapshot !== undefined, payloads };
+}
+
+function* readFirstPayloads(disk: Disk, path: string): DiskCoroutine<Uint8Array[]> {
+  const file = yield* awaitDiskOperation<DiskFile>((done) => disk.open(path, { create: false }, done));
   try {
-    const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, peekBytes, done));
-    return { isSnapshot: snapshot !== undefined, payloads: wholePayloadsOf(bytes) };
+    return wholePayloadsOf(yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, peekBytes, done)));
   } finally {
     yield* tryDiskOperation<void>((done) => file.close(done));
   }

@@ -29,6 +29,22 @@ it.each([
   expect(cluster.texts(cluster.leader())).toEqual(['a']);
 });
 
+it('replicas with other ids notice a log whose replicas were restarted before its first election', () => {
+  const cluster = new RaftTestCluster(3);
+  for (const { id } of cluster.members) cluster.restartWith(`n${id}`, { folder: `/data/replica-${id}` });
+  // By now the replicas have stored their ids, but no vote.
+  cluster.simulation.runFor(100);
+  expect(cluster.log('n1').status().term).toBe(0);
+  restartWithIds(cluster, [1, 2, 3]);
+  cluster.propose('n3', 'a');
+
+  restartWithIds(cluster, [4, 5, 6]);
+  expect(cluster.log('n1').status()).toMatchObject({
+    isReady: false,
+    problem: expect.stringContaining('/data/replica-1'),
+  });
+});
+
 it('a blank replica beside a log joins the log that its peers have', () => {
   const cluster = new RaftTestCluster(3);
   restartWithIds(cluster, [1, 2, 3]);
