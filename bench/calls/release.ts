@@ -1,16 +1,16 @@
 import path from 'node:path';
-import { must } from 'holdfast/std';
 import { findBaseline } from '../measure/baseline.ts';
 import { requireProgram, startNginx } from '../measure/programs.ts';
 import { formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, throughputSummaryRows } from '../measure/rounds.ts';
+import { type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import { nginxPort, runClient, startServer } from './bench.ts';
 
-const roundCount = 3;
+const roundCount = 5;
 
 const method = [
   '`BASELINE=<checkout> npm run bench -- calls-release` runs the clients of the [calls](calls.md) benchmark',
-  `from each checkout, in ${roundCount} alternating rounds.`,
+  `from each checkout, in ${roundCount} rounds. Both run at the same time, because a shared machine's speed`,
+  'varies more from second to second than they differ.',
   'A gRPC client calls the server of its own checkout.',
 ];
 
@@ -32,10 +32,14 @@ export async function benchCallsAgainstRelease(): Promise<void> {
 
   const sections = [];
   for (const client of ['holdfast-request', 'holdfast-fetch', 'holdfast-grpc']) {
-    const samples = await runBenchmarkRounds([...checkouts.keys()], roundCount, (name) => {
-      const { folder, grpcPort } = must(checkouts.get(name), 'a checkout');
-      return runClient(client, client === 'holdfast-grpc' ? grpcPort : nginx.port, folder);
-    });
+    const samples = new Map<string, ThroughputSample[]>([...checkouts.keys()].map((name) => [name, []]));
+    for (let round = 1; round <= roundCount; round++) {
+      const runs = [...checkouts].map(async ([name, { folder, grpcPort }]) => {
+        const sample = await runClient(client, client === 'holdfast-grpc' ? grpcPort : nginx.port, folder);
+        samples.get(name)?.push(sample);
+      });
+      await Promise.all(runs);
+    }
     const rows = throughputSummaryRows(samples, baseline.version);
     sections.push({ title: client, lines: formatThroughputTable(rows, baseline.version) });
   }

@@ -1,11 +1,13 @@
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { must } from 'holdfast/std';
 import { findBaseline } from '../measure/baseline.ts';
 import type { MeasuredProcess } from '../measure/child.ts';
+import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, medianRatio, runBenchmarkRounds, type ThroughputSample } from '../measure/rounds.ts';
+import { median, medianRatio, rotateCandidatesForRound, throughputSummaryRows } from '../measure/rounds.ts';
 import { loadProxy, startFixedResponseUpstream } from './bench.ts';
 import { FixedRateLoad } from './paced.ts';
 import { protectedGatewayConfig, startGateway, unprotectedGatewayConfig } from './proxies/index.ts';
@@ -23,14 +25,11 @@ const roundCount = 7;
 const wrkLoad = { path: benchResponseSizeCases[0].path, connections: 32, seconds: 1 };
 const configs = { plain: unprotectedGatewayConfig, protected: protectedGatewayConfig };
 
-interface GatewaySample extends ThroughputSample {
-  readonly p99Us: number;
-}
-
 const method = [
   '`BASELINE=<checkout> npm run bench -- gateway-release` gives the gateway of each checkout the small',
-  `requests of the [gateway](gateway.md) benchmark, in ${roundCount} alternating rounds. A round measures`,
-  `throughput with wrk, and then latency at ${latencyTestLoadFraction * 100} % of the baseline's throughput.`,
+  `requests of the [gateway](gateway.md) benchmark, in ${roundCount} rounds.`,
+  `For throughput and CPU, wrk loads them in turns of ${interleavedLoadSliceMs} ms.`,
+  `Latency is measured at ${latencyTestLoadFraction * 100} % of the baseline's throughput.`,
   'Figures are medians, and ratios are taken within a round.',
 ];
 
@@ -73,27 +72,30 @@ async function compareGateways(
 ): Promise<string[]> {
   for (const gateway of Object.values(gateways))
     loadProxy(gateway, user, { ...wrkLoad, seconds: warmupSeconds });
-  const perS = latencyTestLoadFraction * loadProxy(gateways.before, user, wrkLoad).perS;
 
-  const samples = await runBenchmarkRounds(['now', 'before'], roundCount, async (name) => {
-    const gateway = name === 'now' ? gateways.now : gateways.before;
-    const throughput = loadProxy(gateway, user, wrkLoad);
-    const { p99Us } = await paced.run({
-      port: gateway.port,
-      path: wrkLoad.path,
-      header: user.authorization,
-      connections: fixedRateConnectionCount,
-      perS,
-      warmupMs: busyWarmupMs,
-      measuredMs: busyMeasurementMs,
-    });
-    return { ...throughput, p99Us };
-  });
+  const load = { ...wrkLoad, headers: [user.authorization] };
+  const samples = await runInterleavedRounds(gateways, roundCount, wrkLoad.path, load);
+  const [now, before] = throughputSummaryRows(samples, 'before');
+  const { ratio, cpuRatio } = must(now, 'a row for each gateway');
+  const perS = latencyTestLoadFraction * must(before, 'a row for each gateway').perS;
 
-  const now = samples.get('now') ?? [];
-  const before = samples.get('before') ?? [];
-  const ratio = (figure: keyof GatewaySample): string =>
-    medianRatio(now, before, (sample) => sample[figure]).toFixed(2);
-  const p99s = [now, before].map((each) => median(each.map(({ p99Us }) => p99Us)).toFixed(0));
-  return [ratio('perS'), ratio('cpuUs'), ratio('p99Us'), ...p99s];
+  const p99sUs: Record<keyof typeof gateways, number[]> = { now: [], before: [] };
+  for (let round = 1; round <= roundCount; round++) {
+    for (const name of rotateCandidatesForRound(round, ['now', 'before'] as const)) {
+      const { p99Us } = await paced.run({
+        port: gateways[name].port,
+        path: wrkLoad.path,
+        header: user.authorization,
+        connections: fixedRateConnectionCount,
+        perS,
+        warmupMs: busyWarmupMs,
+        measuredMs: busyMeasurementMs,
+      });
+      p99sUs[name].push(p99Us);
+    }
+  }
+
+  const ratios = [ratio, cpuRatio, medianRatio(p99sUs.now, p99sUs.before, (us) => us)];
+  const medians = [p99sUs.now, p99sUs.before].map((each) => median(each).toFixed(0));
+  return [...ratios.map((each) => each.toFixed(2)), ...medians];
 }
