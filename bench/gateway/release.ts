@@ -7,9 +7,9 @@ import type { MeasuredProcess } from '../measure/child.ts';
 import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, medianRatio, rotateCandidatesForRound, throughputSummaryRows } from '../measure/rounds.ts';
+import { median, medianRatio, runRotatingRounds, throughputSummaryRows } from '../measure/rounds.ts';
 import { loadProxy, startFixedResponseUpstream } from './bench.ts';
-import { FixedRateLoad } from './paced.ts';
+import { FixedRateLoad, type FixedRateLoadResult } from './paced.ts';
 import { protectedGatewayConfig, startGateway, unprotectedGatewayConfig } from './proxies/index.ts';
 import {
   benchResponseSizeCases,
@@ -79,23 +79,22 @@ async function compareGateways(
   const { ratio, cpuRatio } = must(now, 'a row for each gateway');
   const perS = latencyTestLoadFraction * must(before, 'a row for each gateway').perS;
 
-  const p99sUs: Record<keyof typeof gateways, number[]> = { now: [], before: [] };
-  for (let round = 1; round <= roundCount; round++) {
-    for (const name of rotateCandidatesForRound(round, ['now', 'before'] as const)) {
-      const { p99Us } = await paced.run({
-        port: gateways[name].port,
-        path: wrkLoad.path,
-        header: user.authorization,
-        connections: fixedRateConnectionCount,
-        perS,
-        warmupMs: busyWarmupMs,
-        measuredMs: busyMeasurementMs,
-      });
-      p99sUs[name].push(p99Us);
-    }
-  }
+  const latencies = await runRotatingRounds(['now', 'before'], roundCount, (name) =>
+    paced.run({
+      port: gateways[name].port,
+      path: wrkLoad.path,
+      header: user.authorization,
+      connections: fixedRateConnectionCount,
+      perS,
+      warmupMs: busyWarmupMs,
+      measuredMs: busyMeasurementMs,
+    }),
+  );
+  const ownLatencies = must(latencies.get('now'), 'latencies');
+  const baselineLatencies = must(latencies.get('before'), 'latencies');
 
-  const ratios = [ratio, cpuRatio, medianRatio(p99sUs.now, p99sUs.before, (us) => us)];
-  const medians = [p99sUs.now, p99sUs.before].map((each) => median(each).toFixed(0));
+  const p99Of = ({ p99Us }: FixedRateLoadResult): number => p99Us;
+  const ratios = [ratio, cpuRatio, medianRatio(ownLatencies, baselineLatencies, p99Of)];
+  const medians = [ownLatencies, baselineLatencies].map((each) => median(each.map(p99Of)).toFixed(0));
   return [...ratios.map((each) => each.toFixed(2)), ...medians];
 }

@@ -30,20 +30,32 @@ export function rotateCandidatesForRound<Candidate>(
  * Runs every candidate once per round, in rotating order, so that drift in the machine's speed and the
  * position in the round affect all candidates alike.
  */
-export async function runBenchmarkRounds<Measured extends ThroughputSample>(
+export async function runRotatingRounds<Name extends string, Measured>(
+  candidates: readonly Name[],
+  rounds: number,
+  run: (name: Name, round: number) => Promise<Measured>,
+): Promise<ReadonlyMap<Name, readonly Measured[]>> {
+  const samples = new Map<Name, Measured[]>(candidates.map((name) => [name, []]));
+  for (let round = 1; round <= rounds; round++) {
+    for (const name of rotateCandidatesForRound(round, candidates)) {
+      const sample = await run(name, round);
+      samples.get(name)?.push(sample);
+    }
+  }
+  return samples;
+}
+
+/** Like `runRotatingRounds`, and prints each sample. */
+export function runBenchmarkRounds<Measured extends ThroughputSample>(
   candidates: readonly string[],
   rounds: number,
   run: (name: string) => Promise<Measured>,
 ): Promise<ReadonlyMap<string, readonly Measured[]>> {
-  const samples = new Map<string, Measured[]>(candidates.map((name) => [name, []]));
-  for (let round = 1; round <= rounds; round++) {
-    for (const name of rotateCandidatesForRound(round, candidates)) {
-      const sample = await run(name);
-      samples.get(name)?.push(sample);
-      printThroughputSample(round, name, sample);
-    }
-  }
-  return samples;
+  return runRotatingRounds(candidates, rounds, async (name, round) => {
+    const sample = await run(name);
+    printThroughputSample(round, name, sample);
+    return sample;
+  });
 }
 
 export function printThroughputSample(round: number, name: string, sample: ThroughputSample): void {

@@ -5,7 +5,7 @@ import { createBenchDataFolder } from '../kvs/disk.ts';
 import { findBaseline } from '../measure/baseline.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, medianRatio, rotateCandidatesForRound, runBenchmarkRounds } from '../measure/rounds.ts';
+import { median, medianRatio, runBenchmarkRounds, runRotatingRounds } from '../measure/rounds.ts';
 import { measureOneFailover } from './failover.ts';
 import { runJob, type ToystoreJob, type ToystoreJobSample } from './jobs.ts';
 import { orderWrkScriptPath } from './orders.ts';
@@ -110,12 +110,9 @@ async function compareJob(job: ToystoreJob, stores: Stores): Promise<string> {
 }
 
 async function compareFailover(stores: Stores, version: string): Promise<string[]> {
-  const timesMs = new Map<string, number[]>([...stores.keys()].map((name) => [name, []]));
-  for (let round = 1; round <= failoverCount; round++) {
-    for (const [name, store] of rotateCandidatesForRound(round, [...stores])) {
-      timesMs.get(name)?.push(await measureOneFailover(store));
-    }
-  }
+  const timesMs = await runRotatingRounds([...stores.keys()], failoverCount, (name) =>
+    measureOneFailover(must(stores.get(name), 'a store')),
+  );
 
   const rows = [...timesMs].map(([name, times]) => {
     const label = name === 'now' ? 'now' : version;
