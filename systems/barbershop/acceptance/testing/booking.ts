@@ -7,7 +7,6 @@ import {
   createBookingTestClient,
 } from '../../testing/booking.ts';
 import { type BarbershopFixture, signIn, testPassword } from '../../testing/stage.ts';
-import { atomicVisibilityAcceptance } from './visibility.ts';
 
 /**
  * Tests appointments and account deletion through the gateway. The barbershop must be started with a
@@ -15,7 +14,6 @@ import { atomicVisibilityAcceptance } from './visibility.ts';
  */
 export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const shop = createBookingTestClient(stage);
-  atomicVisibilityAcceptance(stage);
   it('books, confirms, cancels and completes, with notices in the chat', () => confirms(shop));
   it('refuses invalid and unauthorized requests', () => refuses(shop));
   it('frees a slot that is declined or not confirmed in time', () => releases(shop));

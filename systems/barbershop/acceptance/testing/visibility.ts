@@ -9,7 +9,8 @@ const participants = ['authen', 'chat', 'booking'];
 
 /**
  * Tests atomic visibility. The test acts as the coordinator, so that it can pause between one participant's
- * commit and the next.
+ * commit and the next. It must run alone, because the last commit has to end before the deadlines of the
+ * waiting requests. The shortest is chat's lookup of a user, after which chat responds 503.
  */
 export function atomicVisibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const { newUser, newBarber, book, act, ask, get, reaches } = createBookingTestClient(stage);
