@@ -23,15 +23,20 @@ export function mapSqlSegments(
   return result + onCode(sql.slice(start));
 }
 
-/** Returns the statement for matching: in lower case, without comments, quotes or the text of strings. */
+/**
+ * Returns the statement for matching: in lower case, and without comments, quotes, the text of strings or
+ * leading semicolons. A space separates a word from a quoted part that touches it.
+ */
 export function stripSqlLiteralsAndComments(sql: string): string {
+  const onCode = (code: string): string => code.replaceAll(/^\b|\b$/g, ' ');
   const onQuoted = (text: string): string => {
     if (isComment(text)) return ' ';
     return text.startsWith('"') ? text.slice(1, -1).replaceAll(/\W/g, '_') : "''";
   };
-  return mapSqlSegments(sql, (code) => code, onQuoted)
+  return mapSqlSegments(sql, onCode, onQuoted)
     .toLowerCase()
     .replaceAll(/\s+/g, ' ')
+    .replace(/^[ ;]+/, '')
     .trim();
 }
 

@@ -24,6 +24,11 @@ const rebuild = (where = 'true') => [
 it.each([
   ['with the pragma', ['PRAGMA foreign_keys = OFF', ...rebuild(), 'PRAGMA foreign_keys = ON']],
   ['without the pragma', rebuild()],
+  ...['"users"', '`users`', '[users]', "'users'"].map((name) => [
+    `with DROP TABLE${name}`,
+    rebuild().with(2, `DROP TABLE${name}`),
+  ]),
+  ['after an empty statement', rebuild().with(2, '; DROP TABLE users')],
   [
     'in a function',
     async (tx) => {
@@ -37,6 +42,18 @@ it.each([
   expect(await selectRows(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
   await expect(selectRows(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
 });
+
+it.each(['foreign_keys = OFF', 'main.foreign_keys=0', '"foreign_keys"(no)'])(
+  'a deletion does not cascade after PRAGMA %s',
+  async (pragma) => {
+    const refill = ['DELETE FROM users', "INSERT INTO users VALUES (1, 'ada'), (2, 'bob')"];
+    const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
+      first,
+      [`PRAGMA ${pragma}`, ...refill],
+    ]);
+    expect(await selectRows(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
+  },
+);
 
 it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
   'a migration that leaves orphans is rolled back: %j',
