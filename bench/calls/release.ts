@@ -1,8 +1,9 @@
 import path from 'node:path';
+import { must } from 'holdfast/std';
 import { findBaseline } from '../measure/baseline.ts';
 import { requireProgram, startNginx } from '../measure/programs.ts';
 import { formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
+import { runSimultaneousRounds, throughputSummaryRows } from '../measure/rounds.ts';
 import { nginxPort, runClient, startServer } from './bench.ts';
 
 const roundCount = 5;
@@ -32,14 +33,10 @@ export async function benchCallsAgainstRelease(): Promise<void> {
 
   const sections = [];
   for (const client of ['holdfast-request', 'holdfast-fetch', 'holdfast-grpc']) {
-    const samples = new Map<string, ThroughputSample[]>([...checkouts.keys()].map((name) => [name, []]));
-    for (let round = 1; round <= roundCount; round++) {
-      const runs = [...checkouts].map(async ([name, { folder, grpcPort }]) => {
-        const sample = await runClient(client, client === 'holdfast-grpc' ? grpcPort : nginx.port, folder);
-        samples.get(name)?.push(sample);
-      });
-      await Promise.all(runs);
-    }
+    const samples = await runSimultaneousRounds([...checkouts.keys()], roundCount, (name) => {
+      const { folder, grpcPort } = must(checkouts.get(name), 'a checkout');
+      return runClient(client, client === 'holdfast-grpc' ? grpcPort : nginx.port, folder);
+    });
     const rows = throughputSummaryRows(samples, baseline.version);
     sections.push({ title: client, lines: formatThroughputTable(rows, baseline.version) });
   }

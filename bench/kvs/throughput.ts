@@ -19,6 +19,7 @@ export interface ThroughputComparison {
 /** Measures every candidate once per round, for each operation and number of requests in flight. */
 export async function measureThroughput(
   candidates: readonly KeyValueStoreCandidate[],
+  runRounds: typeof runBenchmarkRounds = runBenchmarkRounds,
 ): Promise<readonly ThroughputComparison[]> {
   const contests: ThroughputComparison[] = [];
   for (const operation of ['put', 'get'] as const) {
@@ -34,7 +35,7 @@ export async function measureThroughput(
     }
     for (const inFlight of kvsBenchConcurrencyLevels) {
       console.log(`${operation}, ${inFlight} in flight`);
-      const figures = await runBenchmarkRounds(
+      const figures = await runRounds(
         able.map(({ name }) => name),
         throughputRoundCount,
         (name) =>

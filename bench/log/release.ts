@@ -7,7 +7,7 @@ import { measureThroughput, throughputDataset, throughputRoundCount } from '../k
 import { findBaseline } from '../measure/baseline.ts';
 import type { LoadMetricsByCandidate } from '../measure/contest.ts';
 import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, throughputSummaryRows } from '../measure/rounds.ts';
+import { runSimultaneousRounds, throughputSummaryRows } from '../measure/rounds.ts';
 import { measureLogWrites } from './bench.ts';
 import { ownLogCandidates, type ReplicatedLogCandidate } from './candidates.ts';
 import { logBenchConcurrencyLevels } from './settings.ts';
@@ -37,7 +37,8 @@ export async function benchStoresAgainstRelease(): Promise<void> {
   const worst = Math.min(...rows.map(({ ratio }) => ratio));
   const method = [
     '`BASELINE=<checkout> npm run bench -- stores-release` starts three replicas of each checkout, and gives',
-    'them the load of the [kvs](kvs.md) and [log](log.md) benchmarks in turn. A PUT waits for two disks.',
+    'them the load of the [kvs](kvs.md) and [log](log.md) benchmarks at the same time.',
+    'A PUT waits for two disks.',
     `Each figure is the median of the ratios in ${throughputRoundCount} rounds (\`HOLDFAST_BENCH_ROUNDS\`).`,
   ];
   writeBenchmarkReport('stores-release', [
@@ -67,10 +68,12 @@ async function compareKvs(checkouts: Checkouts): Promise<Contest[]> {
     candidates.push({ name, store, target, operations: ['get'] });
   }
 
-  return (await measureThroughput(candidates)).map(({ operation, inFlight, figures }) => [
-    `kvs, ${operation.toUpperCase()}, ${inFlight} in flight`,
-    figures,
-  ]);
+  return (await measureThroughput(candidates, runSimultaneousRounds)).map(
+    ({ operation, inFlight, figures }) => [
+      `kvs, ${operation.toUpperCase()}, ${inFlight} in flight`,
+      figures,
+    ],
+  );
 }
 
 async function compareLog(checkouts: Checkouts): Promise<Contest[]> {
@@ -93,7 +96,7 @@ async function compareLog(checkouts: Checkouts): Promise<Contest[]> {
   for (const [title, pair] of Map.groupBy(candidates, ([, { name }]) => name)) {
     const byCheckout = new Map(pair);
     for (const inFlight of logBenchConcurrencyLevels) {
-      const figures = await runBenchmarkRounds([...byCheckout.keys()], throughputRoundCount, (name) =>
+      const figures = await runSimultaneousRounds([...byCheckout.keys()], throughputRoundCount, (name) =>
         measureLogWrites(must(byCheckout.get(name), 'a candidate'), inFlight),
       );
       contests.push([`${title}, ${inFlight} in flight`, figures]);

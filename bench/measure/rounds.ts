@@ -58,6 +58,27 @@ export function runBenchmarkRounds<Measured extends ThroughputSample>(
   });
 }
 
+/**
+ * Runs all candidates at the same time in each round. That suits releases of one program, which differ less
+ * than a shared machine's speed does from second to second.
+ */
+export async function runSimultaneousRounds<Measured extends ThroughputSample>(
+  candidates: readonly string[],
+  rounds: number,
+  run: (name: string) => Promise<Measured>,
+): Promise<ReadonlyMap<string, readonly Measured[]>> {
+  const samples = new Map<string, Measured[]>(candidates.map((name) => [name, []]));
+  for (let round = 1; round <= rounds; round++) {
+    const runs = rotateCandidatesForRound(round, candidates).map(async (name) => {
+      const sample = await run(name);
+      printThroughputSample(round, name, sample);
+      samples.get(name)?.push(sample);
+    });
+    await Promise.all(runs);
+  }
+  return samples;
+}
+
 export function printThroughputSample(round: number, name: string, sample: ThroughputSample): void {
   const perS = Math.round(sample.perS).toLocaleString('en');
   console.log(`round ${round} ${name.padEnd(32)} ${perS.padStart(9)}/s ${sample.cpuUs.toFixed(1)} us`);
