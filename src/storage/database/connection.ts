@@ -170,7 +170,9 @@ export class KyselyConnection implements DatabaseConnection {
       telemetry.countRead(result.server);
       return result;
     }
-    if (stalenessMsMax !== undefined) throw misuse(`A replica accepts only reads, not ${name}.`);
+    if (stalenessMsMax !== undefined) {
+      throw misuse(`A replica accepts only reads, not ${name === 'WITH' ? 'a WITH that writes' : name}.`);
+    }
     if (name === 'BEGIN' || name === 'START' || name === 'SAVEPOINT') {
       throw misuse(`${name} would leave a shared connection in a transaction: use transaction() instead.`);
     }

@@ -25,6 +25,11 @@ it.each([
   [`WITH x AS (SELECT "last update" FROM t WHERE a IN ('update', 'delete')) SELECT * FROM x`, 'read'],
   ['WITH x AS (SELECT t.merge, merge(a), max(t.update) FROM t) SELECT * FROM x', 'read'],
   ['WITH x AS (SELECT a FROM t WHERE t.delete>0 ORDER BY t.merge) SELECT * FROM x', 'read'],
+  ["WITH x AS (SELECT merge-1, merge / 2, update->>'a', `update` FROM t) SELECT * FROM x", 'read'],
+  [`WITH x AS (SELECT "last update time", 'please delete me' FROM t) -- update later\nTABLE x`, 'read'],
+  ['WITH x AS (DELETE/* /* a */ */FROM t RETURNING a) SELECT * FROM x', 'write'],
+  ["WITH x AS (SELECT E'\\'') DELETE FROM t WHERE a = ''", 'write'],
+  ["WITH [it's] AS (SELECT 1) UPDATE't'SET a = ''", 'write'],
 ])('classifies %s as %s', (sql, kind) => {
   expect(classifyStatement(sql).kind).toBe(kind);
 });

@@ -1,4 +1,4 @@
-import { tokenizeSql } from './sql-text.ts';
+import { possibleCodeOf } from './sql-text.ts';
 
 /** The classification of a statement, derived from its text. */
 export interface StatementClassification {
@@ -26,19 +26,19 @@ const operations = new Map<string, StatementClassification>(
 /** A nested comment does not match, because PostgreSQL and SQLite disagree on where it ends. */
 const firstKeyword = /^(?:[\s(;]|--.*\r?\n|\/\*(?:(?!\/\*|\*\/)[\s\S])*\*\/)*([a-z]+)/i;
 
-/** A verb is followed by a name or a comment, unlike a column that is called `merge`. */
-const writingVerb = /\b(?<!")(insert|update|delete|merge|replace\s+into)\s+[-/\w"'`[\u0080-\uffff]/i;
-
-/**
- * The tokens separate a verb from a quote or comment that touches it. The text itself is searched too,
- * because what the tokens omit as a comment may be part of a name, as in SQLite's `[a--b]`.
- */
-const hasWritingVerb = (sql: string): boolean =>
-  writingVerb.test(sql) || writingVerb.test(tokenizeSql(sql).join(' '));
+/** A verb is followed by a word or a comment, unlike a column that is called `merge`. */
+const writingVerb = new RegExp(
+  [
+    /(?<![\w."'`])(insert|update|delete|merge)(\s+[\w\u0080-\uffff]|\s*(--|\/\*))/.source,
+    /(?<![\w."'`])update\s*["'`[]/.source,
+    /\breplace\s*(into\b|--|\/\*)/.source,
+  ].join('|'),
+  'i',
+);
 
 export function classifyStatement(sql: string): StatementClassification {
   const keyword = firstKeyword.exec(sql)?.[1]?.toUpperCase() ?? '';
-  if (keyword === 'WITH' && hasWritingVerb(sql)) return { name: keyword, kind: 'write' };
+  if (keyword === 'WITH' && writingVerb.test(possibleCodeOf(sql))) return { name: keyword, kind: 'write' };
   return operations.get(keyword) ?? { name: 'OTHER', kind: 'other' };
 }
 

@@ -11,7 +11,7 @@ it.each(["'", "E'\\'"])(
 it.each([
   ['DROP TABLE"users"', 'drop table users'],
   ['UPDATE"a"SET"b"=\'x\'WHERE"a"."c"', "update a set b='' where a.c"],
-  ['; -- first\n;CREATE INDEX CONCURRENTLY"i"ON t (a)', 'create index concurrently i on t (a)'],
+  ['-- first\nCREATE INDEX CONCURRENTLY"i"ON t (a)', 'create index concurrently i on t (a)'],
 ])('outlines %j as %j', (sql, outline) => {
   expect(stripSqlLiteralsAndComments(sql)).toBe(outline);
 });

@@ -23,21 +23,16 @@ export function mapSqlSegments(
   return result + onCode(sql.slice(start));
 }
 
-/**
- * Returns the statement for matching: in lower case, and without comments, quotes, the text of strings or
- * leading semicolons. A space separates a word from a quoted part that touches it.
- */
+/** Keeps the words at the ends of a piece of code apart from the quoted names next to it: `TABLE"t"`. */
+export const withSpacedEnds = (code: string): string => code.replaceAll(/^\b|\b$/g, ' ');
+
+/** Returns the statement for matching: in lower case, without comments, quotes or the text of strings. */
 export function stripSqlLiteralsAndComments(sql: string): string {
-  const onCode = (code: string): string => code.replaceAll(/^\b|\b$/g, ' ');
   const onQuoted = (text: string): string => {
     if (isComment(text)) return ' ';
     return text.startsWith('"') ? text.slice(1, -1).replaceAll(/\W/g, '_') : "''";
   };
-  return mapSqlSegments(sql, onCode, onQuoted)
-    .toLowerCase()
-    .replaceAll(/\s+/g, ' ')
-    .replace(/^[ ;]+/, '')
-    .trim();
+  return mapSqlSegments(sql, withSpacedEnds, onQuoted).toLowerCase().replaceAll(/\s+/g, ' ').trim();
 }
 
 /** Returns the statement without its values, so that it is the same for lists of any length. */
@@ -63,6 +58,21 @@ const quotedOrAmbiguous = new RegExp(
   ].join('|'),
   'g',
 );
+
+/**
+ * Empties the quoted parts of a statement and removes its comments. From the first one that dialects delimit
+ * differently, the text stays as it is, because any of it may be code.
+ */
+export function possibleCodeOf(sql: string): string {
+  let code = '';
+  let start = 0;
+  for (const { 0: text, groups, index } of sql.matchAll(quotedOrAmbiguous)) {
+    if (groups?.ambiguous !== undefined) break;
+    code += sql.slice(start, index) + (isComment(text) ? ' ' : ' "" ');
+    start = index + text.length;
+  }
+  return code + sql.slice(start);
+}
 
 /** Cuts a statement at `lengthMax`, or earlier where `normalizedSqlOf` could mistake a string for code. */
 export function truncateSqlSafely(sql: string, lengthMax: number): string {

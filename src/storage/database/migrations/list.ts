@@ -145,10 +145,10 @@ function problemOf({ up, transaction }: MigrationOptions): string | undefined {
   if (!texts.every((text) => typeof text === 'string')) {
     return 'must be a statement, a list of statements or a function';
   }
-  const usesSession =
-    transaction === false &&
-    texts.some((text) => /^(set|begin|start)\b/.test(stripSqlLiteralsAndComments(text)));
-  return usesSession
+  // This check covers applied migrations too, and those may have `SET"name"`, which was not recognized.
+  const usesSession = (text: string): boolean =>
+    /^(set|begin|start)\b/.test(stripSqlLiteralsAndComments(text)) && !/\bset"/i.test(text);
+  return transaction === false && texts.some(usesSession)
     ? 'cannot use SET or BEGIN without a transaction: each statement has its own connection'
     : undefined;
 }

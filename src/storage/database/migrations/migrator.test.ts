@@ -43,17 +43,20 @@ it.each([
   await expect(selectRows(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
 });
 
-it.each(['foreign_keys = OFF', 'main.foreign_keys=0', '"foreign_keys"(no)'])(
-  'a deletion does not cascade after PRAGMA %s',
-  async (pragma) => {
-    const refill = ['DELETE FROM users', "INSERT INTO users VALUES (1, 'ada'), (2, 'bob')"];
-    const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
-      first,
-      [`PRAGMA ${pragma}`, ...refill],
-    ]);
-    expect(await selectRows(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
-  },
-);
+it.each([
+  'foreign_keys = OFF',
+  'main.foreign_keys=0',
+  '"foreign_keys"(no)',
+  '[foreign_keys] = [off]',
+  "main . 'foreign_keys' = 0",
+])('a deletion does not cascade after PRAGMA %s', async (pragma) => {
+  const refill = ['DELETE FROM users', "INSERT INTO users VALUES (1, 'ada'), (2, 'bob')"];
+  const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
+    first,
+    [`PRAGMA ${pragma}`, ...refill],
+  ]);
+  expect(await selectRows(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
+});
 
 it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
   'a migration that leaves orphans is rolled back: %j',

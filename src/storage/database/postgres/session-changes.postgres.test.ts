@@ -20,6 +20,8 @@ const changes = [
   [sql`SELECT pg_catalog.set_config('app.tenant', lower('ACME)'), ${false})`, 'app.tenant', 'acme)'],
   [sql`SELECT set_config('a.b', set_config('app.tenant', 'acme', 'f'), 1 = 2)`, 'app.tenant', 'acme'],
   [sql`DO $$BEGIN SET a.b = 1; IF true THEN SET app.tenant = 'acme'; END IF; END$$`, 'app.tenant', 'acme'],
+  [sql`SELECT "pg_catalog"."set_config"('app.tenant', 'acme', false)`, 'app.tenant', 'acme'],
+  [sql`; DO $$BEGIN SET app.tenant = 'acme'; END$$`, 'app.tenant', 'acme'],
   [sql`DO $x$ BEGIN PERFORM set_config('app.tenant', $$acme$$, false); END $x$`, 'app.tenant', 'acme'],
 ];
 
@@ -64,4 +66,12 @@ it('runs a DO block whose SET belongs to another statement, or is local', async 
   END $$`.execute(db);
 
   expect(await selectRows(db, 'SELECT * FROM t')).toEqual([{ note: '; SET a.b = 1' }]);
+});
+
+it('opens a migration without a transaction that has SET"name", as 0.10.0 applied it', async () => {
+  const db = await open([
+    { up: ['SET"lock_timeout"=1000', 'CREATE TABLE t (a TEXT)'], transaction: false },
+  ]);
+
+  expect(await selectRows(db, 'SELECT * FROM t')).toEqual([]);
 });

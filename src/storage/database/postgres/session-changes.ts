@@ -14,10 +14,11 @@ const sessionSet = new RegExp(
   'gi',
 );
 
-const doBlock = /^\s*do\b/i;
+const doBlock = /^[\s;]*do\b/i;
 const dollarQuoted = /^(\$\w*\$)(.*)\1$/s;
 
-const setConfigCall = /(?<![\w.])(pg_catalog\.)?set_config\s*\(/gi;
+const setConfigCall = /(?<![\w."])("?pg_catalog"?\.)?"?set_config"?\s*\(/gi;
+const quotedPartOfCall = /^"(pg_catalog|set_config)"$/;
 
 /**
  * Returns the statement with each setting limited to the transaction. Throws for a setting of the session
@@ -43,9 +44,12 @@ export function withoutSessionChanges(
   );
 }
 
-const blankOf = (text: string): string => ' '.repeat(text.length);
+const blankOf = (text: string): string => (quotedPartOfCall.test(text) ? text : ' '.repeat(text.length));
 
-/** Blanks out comments and quoted parts, at the same length. The body of a DO block counts as code. */
+/**
+ * Blanks out comments and quoted parts, at the same length. The body of a DO block and the name of
+ * `set_config` count as code.
+ */
 function executedCodeOf(sql: string): string {
   const code = mapSqlSegments(sql, String, blankOf);
   if (!doBlock.test(code)) return code;

@@ -32,11 +32,39 @@ const isColumn = (argument: string): boolean => /^[a-z_][\w.¦]*$/.test(argument
 /** Each of these begins a clause that does not see the tables before it. */
 const scopeStart = /;|\b(?=select\b|on conflict\b|returning\b)/;
 const tableName = /(?<=(?:\b(?:from|join|update|into) |, ?))\w+\b(?!\.)/g;
+const selectsSqliteTime = /^ ?select §(?: (?:as )?\w+)? ?(?:from\b|$)/;
 const commonTableName = /\w+(?= as ?\()/g;
 
-/** Takes a statement in lower case, without comments, quotes or the text of strings. */
-export function comparedColumnsOf(outline: string): ComparedColumn[] {
-  const marked = outline.replaceAll(sqliteTime, '§').replaceAll(/(?<!\w)\( ?(?:select )?§ ?\)/g, '§');
+/** Matches the name of a result column, with or without AS. */
+const alias = /(?<=[\w)]) (?:as )?(\w+)(?= ?,| from )/g;
+const timeAlias = /§ (?:as )?(\w+)(?= ?(?:[,)]|from\b))/g;
+
+/** Two rows are compared by their first values, unless those are equal. */
+const rowComparison = /(?<!\w)\( ?([^(),]+),[^()]+\) ?([<>]=?) ?\( ?([^(),]+),[^()]+\)/g;
+
+/** Takes the outline of a statement, and the names of the columns of its tables. Other names are aliases. */
+export function comparedColumnsOf(outline: string, columnNames: ReadonlySet<string>): ComparedColumn[] {
+  let marked = outline
+    .replaceAll(sqliteTime, '§')
+    .replaceAll(/(?<!\w)\( ?§ ?\)/g, '§')
+    .replaceAll(rowComparison, ' $1 $2 $3 ');
+  for (const [, name = ''] of marked.matchAll(timeAlias)) {
+    const uses = new RegExp(String.raw`(?<![\w.]|§ (as )?)(\w+\.)?${name}\b(?!\.| ?\()`, 'g');
+    if (!columnNames.has(name)) marked = marked.replaceAll(uses, '§');
+  }
+
+  // A comparison with an alias is one with the expression that has this name.
+  for (;;) {
+    const compared = directlyComparedIn(marked);
+    const names = new Set(compared.map(({ reference }) => reference.replace(/.*\./, '')));
+    const isComparedAlias = (name: string): boolean => names.has(name) && !columnNames.has(name);
+    const traced = marked.replaceAll(alias, (text, name) => (isComparedAlias(name) ? ' = §' : text));
+    if (traced === marked) return compared;
+    marked = traced;
+  }
+}
+
+function directlyComparedIn(marked: string): ComparedColumn[] {
   const { outermost, subqueries } = separateSubqueries(marked);
   const commonTables = new Set(marked.match(commonTableName));
 
@@ -46,7 +74,7 @@ export function comparedColumnsOf(outline: string): ComparedColumn[] {
       const subquery = subqueries.get(reference);
       if (subquery === undefined) return [{ reference, ownTables }];
       // A comparison with a subquery is one with the column that it selects.
-      return comparedInQuery(subquery.replaceAll(' from ', ' = § from '));
+      return comparedInQuery(subquery.replaceAll(/(?: as \w+)? from /g, ' = § from '));
     });
   };
   const comparedInQuery = (query: string): ComparedColumn[] =>
@@ -55,7 +83,7 @@ export function comparedColumnsOf(outline: string): ComparedColumn[] {
   return [outermost, ...subqueries.values()].flatMap(comparedInQuery);
 }
 
-/** Replaces each subquery with a name, and returns the subqueries by that name. */
+/** Replaces each subquery with a name, or with the time that it selects. Returns the subqueries by name. */
 function separateSubqueries(outline: string): { outermost: string; subqueries: Map<string, string> } {
   const subqueries = new Map<string, string>();
   const enclosing: string[] = [];
@@ -69,7 +97,7 @@ function separateSubqueries(outline: string): { outermost: string; subqueries: M
     } else if (/^ ?(select|with)\b/.test(current)) {
       const name = `_subquery_${subqueries.size}`;
       subqueries.set(name, current);
-      current = `${enclosing.pop() ?? ''} ${name} `;
+      current = `${enclosing.pop() ?? ''} ${selectsSqliteTime.test(current) ? '§' : name} `;
     } else {
       current = `${enclosing.pop() ?? ''}(${current})`;
     }

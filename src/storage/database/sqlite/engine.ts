@@ -60,7 +60,7 @@ export async function openSqlite(
 const busyCodes: readonly number[] = [5, 6];
 const storageCodes: readonly number[] = [8, 10, 13, 14];
 
-const needsRebuild = /^(drop table\b|pragma (\w+\.)?foreign_keys ?[=(] ?(off|false|no|0|''))/;
+const needsRebuild = /^[; ]*(drop table\b|pragma\b.*(\bforeign_keys|'')\W*[=(]\W*(off|false|no|0|''))/;
 
 const isMigration = (kind: BeginTransactionOptions['kind']): boolean =>
   kind === 'migration' || kind === 'rebuild';

@@ -48,6 +48,15 @@ it.each([
   'INSERT INTO links SELECT * FROM native RETURNING ends < CURRENT_TIMESTAMP',
   'INSERT INTO links SELECT * FROM native WHERE 1 ' +
     'ON CONFLICT DO UPDATE SET token = 1 WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT token, ends AS due FROM links WHERE due < CURRENT_TIMESTAMP',
+  'SELECT max(ends) latest FROM links GROUP BY token HAVING latest < CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT a AS b FROM (SELECT ends AS a FROM links)) s, native WHERE s.b < CURRENT_TIMESTAMP',
+  'WITH n AS (SELECT CURRENT_TIMESTAMP AS now) SELECT token FROM links, n WHERE ends < n.now',
+  "WITH n AS (SELECT datetime('now') t) SELECT token FROM links WHERE ends < (SELECT t FROM n)",
+  'SELECT token FROM links WHERE ends < (SELECT datetime(max(ends)) FROM native)',
+  "SELECT 1 WHERE (SELECT max(ends) AS latest FROM links) < datetime('now')",
+  "SELECT token FROM links WHERE (ends, token) < (CURRENT_TIMESTAMP, '')",
+  'SELECT token FROM[links]WHERE`ends`<CURRENT_TIMESTAMP',
 ])('refuses %s', async (text) => {
   const db = await open();
 
@@ -75,6 +84,12 @@ it.each([
   'SELECT token FROM native AS links WHERE ends > CURRENT_TIMESTAMP',
   'SELECT token FROM links WHERE 0 UNION SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP',
   'INSERT INTO links (token) SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP RETURNING token',
+  'SELECT token FROM links, (SELECT ends AS due, token AS t FROM native) ' +
+    'WHERE t = token AND due > CURRENT_TIMESTAMP',
+  'WITH n AS (SELECT CURRENT_TIMESTAMP AS now) SELECT token FROM links, n WHERE datetime(ends) > now',
+  'SELECT token FROM (SELECT token, CURRENT_TIMESTAMP AS ends FROM links WHERE ends = ' +
+    '(SELECT max(ends) FROM links))',
+  "SELECT token FROM links WHERE (datetime(ends), ends) > (CURRENT_TIMESTAMP, '')",
 ])('finds the link that has not expired with %s', async (text) => {
   const db = await open();
   const link = (token, aheadMs) => ({ token, ends: new Date(Date.now() + aheadMs) });
@@ -84,6 +99,13 @@ it.each([
     .execute();
 
   expect(await selectRows(db, text)).toEqual([{ token: 'new' }]);
+});
+
+it.each(['"ends at"', '[ends at]', 'échéance', '"order"'])('refuses the column %s', async (name) => {
+  const db = await open(`CREATE TABLE "my links" (${name} {timestamp})`);
+  const select = `SELECT * FROM "My Links" l WHERE l.${name} < CURRENT_TIMESTAMP`;
+
+  await expect(selectRows(db, select)).rejects.toThrow(/^my links\..* holds ISO times/);
 });
 
 it('refuses a column of another type as soon as a Date is stored in it', async () => {

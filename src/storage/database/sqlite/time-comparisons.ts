@@ -6,7 +6,8 @@ import type { Clock } from '../../../foundation/host/index.ts';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
 import { changesSchema, type StatementClassification } from '../operation.ts';
-import { quoteIdentifier, stripSqlLiteralsAndComments } from '../sql-text.ts';
+import { quoteIdentifier } from '../sql-text.ts';
+import { nameOfOutlineWord, outlineOf, outlineWordOf } from '../values/outline.ts';
 import { columnTypePlaceholders, isTimestampText } from '../values/types.ts';
 import { type ComparedColumn, comparedColumnsOf } from './compared-columns.ts';
 
@@ -64,12 +65,11 @@ export class TimeComparisonGuard {
   }
 
   async #checkColumns(sql: string, send: Send): Promise<void> {
-    const outline = stripSqlLiteralsAndComments(sql).replaceAll(/[`[\]]/g, '');
+    const outline = outlineOf(sql, 'sqlite');
+    const available = await availableColumnsOf(outline, send);
 
-    const columns: ColumnRow[] = [];
-    for (const compared of comparedColumnsOf(outline)) {
-      columns.push(...(await columnsOf(compared, outline, send)));
-    }
+    const compared = comparedColumnsOf(outline, new Set(available.map(({ name }) => wordOf(name))));
+    const columns = [...new Set(compared.flatMap((each) => columnsMeantBy(each, available, outline)))];
     for (const column of columns) {
       if (await hasHoldfastFormat(column, send)) throw comparisonError(column);
     }
@@ -80,27 +80,33 @@ export class TimeComparisonGuard {
   }
 }
 
-/** Finds the columns that a reference may mean, among the tables and views that the statement names. */
-async function columnsOf(
-  { reference, ownTables }: ComparedColumn,
-  outline: string,
-  send: Send,
-): Promise<readonly ColumnRow[]> {
-  const [name, qualifier] = reference.split('.').reverse();
+const wordOf = (name: string): string => outlineWordOf(name, 'sqlite');
+
+/** Lists the columns of the tables and views that a statement names. */
+async function availableColumnsOf(outline: string, send: Send): Promise<readonly ColumnRow[]> {
   const { rows } = await send({
     sql: `SELECT t.name AS "table", c.name, lower(c.type) AS type,
         t.rootpage = 0 OR c.hidden > 0 OR EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'trigger')
           OR c.name IN (SELECT "from" FROM pragma_foreign_key_list(t.name)) AS isIndirect
       FROM sqlite_master t, pragma_table_xinfo(t.name) c
-      WHERE t.type IN ('table', 'view') AND lower(t.name) IN (SELECT value FROM json_each(?))
-        AND lower(c.name) = ?`,
-    parameters: [JSON.stringify(outline.match(/\w+/g)), name],
+      WHERE t.type IN ('table', 'view') AND lower(t.name) IN (SELECT value FROM json_each(?))`,
+    parameters: [JSON.stringify(outline.match(/\w+/g)?.map(nameOfOutlineWord))],
   });
-  const columns = rows as readonly ColumnRow[];
+  return rows as readonly ColumnRow[];
+}
+
+/** Finds the columns that a reference may mean. */
+function columnsMeantBy(
+  { reference, ownTables }: ComparedColumn,
+  available: readonly ColumnRow[],
+  outline: string,
+): readonly ColumnRow[] {
+  const [name, qualifier] = reference.split('.').reverse();
+  const columns = available.filter((column) => wordOf(column.name) === name);
 
   const isQualifiedBy = ({ table }: ColumnRow): boolean =>
-    table.toLowerCase() === qualifier || new RegExp(`\\b${table} (as )?${qualifier}\\b`, 'i').test(outline);
-  const isOwn = ({ table }: ColumnRow): boolean => ownTables.includes(table.toLowerCase());
+    wordOf(table) === qualifier || new RegExp(`\\b${wordOf(table)} (as )?${qualifier}\\b`).test(outline);
+  const isOwn = ({ table }: ColumnRow): boolean => ownTables.includes(wordOf(table));
 
   // As in SQL, a bare name means a table of its own query before any other.
   const nearest = columns.filter(qualifier === undefined ? isOwn : isQualifiedBy);
@@ -118,9 +124,11 @@ async function hasHoldfastFormat({ table, name, type }: ColumnRow, send: Send): 
   return rows.length > 0;
 }
 
-const comparisonError = ({ table, name }: ColumnRow): Error =>
-  new Error(
+function comparisonError({ table, name }: ColumnRow): Error {
+  const identifier = wordOf(name) === name.toLowerCase() ? name : quoteIdentifier(name);
+  return new Error(
     `${table}.${name} holds ISO times, which SQLite compares wrongly with CURRENT_TIMESTAMP ` +
-      `and datetime(). Compare it with a Date parameter, or write datetime(${name}). ` +
+      `and datetime(). Compare it with a Date parameter, or write datetime(${identifier}). ` +
       'In a migration that a database has applied, add the line "-- holdfast: run".',
   );
+}

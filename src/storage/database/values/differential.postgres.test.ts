@@ -326,3 +326,14 @@ it('the type of a computed value depends only on its own expression', async () =
     expect.soft(Object.values(row), query).toEqual(values);
   }
 });
+
+it('gives an aggregate the type of its column where keywords touch quotes or parentheses', async () => {
+  const last = new Date(0);
+
+  for (const db of await both()) {
+    await db.insertInto('things').values({ at: last, flag: true }).execute();
+    const select = 'SELECT max("at")AS"last", coalesce(flag,false)AS flag, sum("big")"sum"FROM"things"';
+
+    expect(await selectRows(db, `${select}GROUP BY flag`)).toEqual([{ last, flag: true, sum: 7 }]);
+  }
+});

@@ -3,7 +3,7 @@
  * name as one word that cannot be mistaken for a keyword, a number or another name.
  */
 import type { DatabaseEngine } from '../engine.ts';
-import { mapSqlSegments } from '../sql-text.ts';
+import { mapSqlSegments, withSpacedEnds } from '../sql-text.ts';
 
 type System = DatabaseEngine['system'];
 
@@ -28,16 +28,22 @@ export function outlineWordOf(name: string, system: System): string {
 export const nameOfOutlineWord = (word: string): string =>
   word.startsWith(escapePrefix) ? Buffer.from(word.slice(escapePrefix.length), 'hex').toString() : word;
 
+/** SQLite also quotes a name with backticks or brackets. */
+const withStandardQuotes = (sql: string): string =>
+  mapSqlSegments(sql, (code) => code.replaceAll(/`([^`]*)`|\[([^\]]*)\]/g, '"$1$2"'));
+
 export function outlineOf(sql: string, system: System): string {
   const onWord = (match: string, before: string | undefined, word: string): string =>
     before === undefined && keywords.has(word) ? match : (before ?? '') + outlineWordOf(word, system);
+
+  const onCode = (code: string): string => withSpacedEnds(foldCase(code).replaceAll(unquotedName, onWord));
 
   const onQuoted = (text: string): string => {
     if (text.startsWith('--') || text.startsWith('/*')) return ' ';
     return text.startsWith('"') ? outlineWordOf(text.slice(1, -1).replaceAll('""', '"'), system) : "''";
   };
 
-  return mapSqlSegments(sql, (code) => foldCase(code).replaceAll(unquotedName, onWord), onQuoted)
+  return mapSqlSegments(system === 'sqlite' ? withStandardQuotes(sql) : sql, onCode, onQuoted)
     .replaceAll(/\s+/g, ' ')
     .trim();
 }

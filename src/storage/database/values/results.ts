@@ -83,7 +83,7 @@ function columnsOf(
 
 /** A selected function whose result has the type of its first argument: captures the column and the alias. */
 const selection =
-  /(?:select|returning|,) ?(?:(?:min|max|coalesce) ?\( ?)+((?:\w+\.)?\w+)[\w ,.?')]*?\) as (\w+)/g;
+  /(?:select|returning|,) ?(?:(?:min|max|coalesce) ?\( ?)+((?:\w+\.)?\w+)[\w ,.?')]*?\) ?as (\w+)/g;
 
 /** Refuses an integer that would be rounded, as `node:sqlite` does. */
 export function parseNumberWithoutRounding(text: unknown): number {
