@@ -42,12 +42,26 @@ const timeAlias = /§ (?:as )?(\w+)(?= ?(?:[,)]|from\b))/g;
 /** Two rows are compared by their first values, unless those are equal. */
 const rowComparison = /(?<!\w)\( ?([^(),]+),[^()]+\) ?([<>]=?) ?\( ?([^(),]+),[^()]+\)/g;
 
-/** Takes the outline of a statement, and the names of the columns of its tables. Other names are aliases. */
-export function comparedColumnsOf(outline: string, columnNames: ReadonlySet<string>): ComparedColumn[] {
-  let marked = outline
+/** The END of a CASE follows a value, unlike a column that is called `end`. */
+const beforeValue = 'select|distinct|where|having|on|case|when|then|else|and|or|not|is|between|as|by|set';
+const caseEnd = new RegExp(String.raw`\bend\b(?<=[\w)'§?] ?end)(?<!\b(?:${beforeValue}) end)`, 'g');
+
+const withMarkedTimes = (outline: string): string =>
+  outline
     .replaceAll(sqliteTime, '§')
     .replaceAll(/(?<!\w)\( ?§ ?\)/g, '§')
-    .replaceAll(rowComparison, ' $1 $2 $3 ');
+    .replaceAll(caseEnd, "''")
+    .replaceAll(rowComparison, '$& $1 $2 $3 ');
+
+/** If this is false, `comparedColumnsOf` finds nothing, whatever columns the tables have. */
+export function mayCompareTimes(outline: string): boolean {
+  const marked = withMarkedTimes(outline);
+  return marked.search(timeAlias) >= 0 || directlyComparedIn(marked).length > 0;
+}
+
+/** Takes the outline of a statement, and the names of the columns of its tables. Other names are aliases. */
+export function comparedColumnsOf(outline: string, columnNames: ReadonlySet<string>): ComparedColumn[] {
+  let marked = withMarkedTimes(outline);
   for (const [, name = ''] of marked.matchAll(timeAlias)) {
     const uses = new RegExp(String.raw`(?<![\w.]|§ (as )?)(\w+\.)?${name}\b(?!\.| ?\()`, 'g');
     if (!columnNames.has(name)) marked = marked.replaceAll(uses, '§');
@@ -115,7 +129,7 @@ function referencesOf(scope: string): Set<string> {
       .replaceAll(columnInParentheses, ' $1 ')
       .replaceAll(/ {2,}/g, ' ')
       // An assignment is not a comparison.
-      .replaceAll(/(\bset|(?<=\bset\b.*),) ?\w+ ?= ?§/g, '$1'),
+      .replaceAll(/(\bset|,) ?\w+ ?= ?§(?<=\bset\b.*)/g, '$1'),
   );
 
   const matches = readings.flatMap((reading) => comparisons.flatMap((each) => [...reading.matchAll(each)]));

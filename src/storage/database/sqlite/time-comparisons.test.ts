@@ -57,6 +57,7 @@ it.each([
   "SELECT 1 WHERE (SELECT max(ends) AS latest FROM links) < datetime('now')",
   "SELECT token FROM links WHERE (ends, token) < (CURRENT_TIMESTAMP, '')",
   'SELECT token FROM[links]WHERE`ends`<CURRENT_TIMESTAMP',
+  'SELECT token FROM links WHERE (token, ends < CURRENT_TIMESTAMP) > (0, 0)',
 ])('refuses %s', async (text) => {
   const db = await open();
 
@@ -101,11 +102,28 @@ it.each([
   expect(await selectRows(db, text)).toEqual([{ token: 'new' }]);
 });
 
-it.each(['"ends at"', '[ends at]', 'échéance', '"order"'])('refuses the column %s', async (name) => {
-  const db = await open(`CREATE TABLE "my links" (${name} {timestamp})`);
-  const select = `SELECT * FROM "My Links" l WHERE l.${name} < CURRENT_TIMESTAMP`;
+it.each(['"ends at"', '[ends at]', 'échéance', '"order"', 'offset', 'end'])(
+  'refuses the column %s',
+  async (name) => {
+    const db = await open(`CREATE TABLE "my links" (${name} {timestamp})`);
+    const select = `SELECT * FROM "My Links" l WHERE l.${name} < CURRENT_TIMESTAMP`;
 
-  await expect(selectRows(db, select)).rejects.toThrow(/^my links\..* holds ISO times/);
+    await expect(selectRows(db, select)).rejects.toThrow(/^my links\..* holds ISO times/);
+  },
+);
+
+it('tells the END of a CASE from a column with that name', async () => {
+  const db = await open('CREATE TABLE shifts (n INTEGER, "end" {timestamp})');
+  const overdue = (value) => selectRows(db, `SELECT ${value} AS due FROM shifts WHERE due < datetime()`);
+
+  expect(await overdue('CASE WHEN n = 0 THEN CURRENT_TIMESTAMP ELSE datetime("end") END')).toEqual([]);
+  await expect(overdue('"end"')).rejects.toThrow('shifts.end holds ISO times');
+});
+
+it('does not read a broken view for a statement that compares nothing', async () => {
+  const db = await open(['DROP TABLE links', 'CREATE TABLE links (recent TEXT DEFAULT CURRENT_TIMESTAMP)']);
+
+  expect(await selectRows(db, 'SELECT * FROM links')).toEqual([]);
 });
 
 it('refuses a column of another type as soon as a Date is stored in it', async () => {

@@ -9,7 +9,7 @@ import { changesSchema, type StatementClassification } from '../operation.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { nameOfOutlineWord, outlineOf, outlineWordOf } from '../values/outline.ts';
 import { columnTypePlaceholders, isTimestampText } from '../values/types.ts';
-import { type ComparedColumn, comparedColumnsOf } from './compared-columns.ts';
+import { type ComparedColumn, comparedColumnsOf, mayCompareTimes } from './compared-columns.ts';
 
 type Send = (statement: SqlStatement) => Promise<StatementResult>;
 
@@ -66,10 +66,7 @@ export class TimeComparisonGuard {
 
   async #checkColumns(sql: string, send: Send): Promise<void> {
     const outline = outlineOf(sql, 'sqlite');
-    const available = await availableColumnsOf(outline, send);
-
-    const compared = comparedColumnsOf(outline, new Set(available.map(({ name }) => wordOf(name))));
-    const columns = [...new Set(compared.flatMap((each) => columnsMeantBy(each, available, outline)))];
+    const columns = mayCompareTimes(outline) ? await comparedColumnRowsOf(outline, send) : [];
     for (const column of columns) {
       if (await hasHoldfastFormat(column, send)) throw comparisonError(column);
     }
@@ -81,6 +78,12 @@ export class TimeComparisonGuard {
 }
 
 const wordOf = (name: string): string => outlineWordOf(name, 'sqlite');
+
+async function comparedColumnRowsOf(outline: string, send: Send): Promise<ColumnRow[]> {
+  const available = await availableColumnsOf(outline, send);
+  const compared = comparedColumnsOf(outline, new Set(available.map(({ name }) => wordOf(name))));
+  return [...new Set(compared.flatMap((each) => columnsMeantBy(each, available, outline)))];
+}
 
 /** Lists the columns of the tables and views that a statement names. */
 async function availableColumnsOf(outline: string, send: Send): Promise<readonly ColumnRow[]> {
@@ -101,8 +104,8 @@ function columnsMeantBy(
   available: readonly ColumnRow[],
   outline: string,
 ): readonly ColumnRow[] {
-  const [name, qualifier] = reference.split('.').reverse();
-  const columns = available.filter((column) => wordOf(column.name) === name);
+  const [name = '', qualifier] = reference.split('.').reverse();
+  const columns = available.filter((column) => wordOf(column.name) === wordOf(nameOfOutlineWord(name)));
 
   const isQualifiedBy = ({ table }: ColumnRow): boolean =>
     wordOf(table) === qualifier || new RegExp(`\\b${wordOf(table)} (as )?${qualifier}\\b`).test(outline);
