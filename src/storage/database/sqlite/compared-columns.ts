@@ -34,6 +34,8 @@ const scopeStart = /;|\b(?=select\b|on conflict\b|returning\b)/;
 const tableName = /(?<=(?:\b(?:from|join|update|into) |, ?))\w+\b(?!\.)/g;
 const selectsSqliteTime = /^ ?select §(?: (?:as )?\w+)? ?(?:from\b|$)/;
 const commonTableName = /\w+(?= as ?\()/g;
+const commonTableSubquery = /(\w+) as +(_subquery_\d+)/g;
+const tableAndAlias = /(?:\bfrom|\bjoin|,) *(\w+)\b(?!\.)(?= *(?:as )?(\w*))/g;
 
 /** Matches the name of a result column, with or without AS. */
 const alias = /(?<=[\w)]) (?:as )?(\w+)(?= ?,| from )/g;
@@ -42,15 +44,27 @@ const timeAlias = /§ (?:as )?(\w+)(?= ?(?:[,)]|from\b))/g;
 /** Two rows are compared by their first values, unless those are equal. */
 const rowComparison = /(?<!\w)\( ?([^(),]+),[^()]+\) ?([<>]=?) ?\( ?([^(),]+),[^()]+\)/g;
 
-/** The END of a CASE follows a value, unlike a column that is called `end`. */
-const beforeValue = 'select|distinct|where|having|on|case|when|then|else|and|or|not|is|between|as|by|set';
-const caseEnd = new RegExp(String.raw`\bend\b(?<=[\w)'§?] ?end)(?<!\b(?:${beforeValue}) end)`, 'g');
+const beforeValue = 'select|distinct|where|having|on|case|when|then|else|and|or|not|is|between|as|by';
+const caseStartOrEnd = new RegExp(
+  String.raw`\bcase\b|\bend\b(?<=[\w)'?] ?end)(?<!\b(?:${beforeValue}) end)`,
+  'g',
+);
+
+/** `end` is a keyword where it follows a value in an open CASE. Anywhere else, it is a name. */
+function withoutCaseEnds(outline: string): string {
+  let openCount = 0;
+  return outline.replaceAll(caseStartOrEnd, (word) => {
+    if (word === 'case') openCount++;
+    if (word === 'case' || openCount === 0) return word;
+    openCount--;
+    return "''";
+  });
+}
 
 const withMarkedTimes = (outline: string): string =>
-  outline
+  withoutCaseEnds(outline)
     .replaceAll(sqliteTime, '§')
     .replaceAll(/(?<!\w)\( ?§ ?\)/g, '§')
-    .replaceAll(caseEnd, "''")
     .replaceAll(rowComparison, '$& $1 $2 $3 ');
 
 /** If this is false, `comparedColumnsOf` finds nothing, whatever columns the tables have. */
@@ -80,11 +94,18 @@ export function comparedColumnsOf(outline: string, columnNames: ReadonlySet<stri
 
 function directlyComparedIn(marked: string): ComparedColumn[] {
   const { outermost, subqueries } = separateSubqueries(marked);
+  const queries = [outermost, ...subqueries.values()];
   const commonTables = new Set(marked.match(commonTableName));
+
+  const derivedTables = new Map(subqueries);
+  for (const [, name = '', subquery = ''] of queries.join(';').matchAll(commonTableSubquery)) {
+    derivedTables.set(name, subqueries.get(subquery) ?? '');
+  }
 
   const comparedInScope = (scope: string): ComparedColumn[] => {
     const ownTables = (scope.match(tableName) ?? []).filter((name) => !commonTables.has(name));
     return [...referencesOf(scope)].flatMap((reference) => {
+      if (isDerivedTime(reference, scope, derivedTables)) return [];
       const subquery = subqueries.get(reference);
       if (subquery === undefined) return [{ reference, ownTables }];
       // A comparison with a subquery is one with the column that it selects.
@@ -94,7 +115,27 @@ function directlyComparedIn(marked: string): ComparedColumn[] {
   const comparedInQuery = (query: string): ComparedColumn[] =>
     query.split(scopeStart).flatMap(comparedInScope);
 
-  return [outermost, ...subqueries.values()].flatMap(comparedInQuery);
+  return queries.flatMap(comparedInQuery);
+}
+
+/** Tells whether a reference means a time in SQLite's format, selected by a subquery that the scope reads. */
+function isDerivedTime(
+  reference: string,
+  scope: string,
+  derivedTables: ReadonlyMap<string, string>,
+): boolean {
+  const [name = '', qualifier] = reference.split('.').reverse();
+
+  return [...scope.matchAll(tableAndAlias)].some(([, table = '', tableAlias]) => {
+    const query = derivedTables.get(table) ?? '';
+    const isMeant = qualifier === undefined || qualifier === table || qualifier === tableAlias;
+    if (!isMeant || /\bunion\b/.test(query)) return false;
+
+    // Of several result columns with one name, the first counts, and `*` may bring one.
+    const results = query.replaceAll(/^ ?select (distinct )?| from .*/g, '').split(',');
+    const first = results.find((result) => new RegExp(String.raw`(\*|\b${name}) *$`).test(result));
+    return /^ *§ (as )?\w+ *$/.test(first ?? '');
+  });
 }
 
 /** Replaces each subquery with a name, or with the time that it selects. Returns the subqueries by name. */

@@ -58,6 +58,14 @@ it.each([
   "SELECT token FROM links WHERE (ends, token) < (CURRENT_TIMESTAMP, '')",
   'SELECT token FROM[links]WHERE`ends`<CURRENT_TIMESTAMP',
   'SELECT token FROM links WHERE (token, ends < CURRENT_TIMESTAMP) > (0, 0)',
+  'SELECT * FROM (SELECT *, datetime(ends) AS ends FROM links) WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT l.ends, datetime(ends) AS ends FROM links l) WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT coalesce(ends, datetime()) AS ends FROM links) WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT datetime(ends) AS ends FROM links) a, links b WHERE b.ends > CURRENT_TIMESTAMP',
+  'WITH w AS (SELECT datetime(ends) AS ends FROM links) SELECT * FROM links WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT * FROM (SELECT datetime(ends) AS ends FROM links WHERE ends > CURRENT_TIMESTAMP)',
+  'SELECT max(ends) end FROM links HAVING end < CURRENT_TIMESTAMP',
+  'WITH w AS (SELECT datetime() "end") SELECT token FROM links, w WHERE ends < w."end"',
 ])('refuses %s', async (text) => {
   const db = await open();
 
@@ -91,6 +99,11 @@ it.each([
   'SELECT token FROM (SELECT token, CURRENT_TIMESTAMP AS ends FROM links WHERE ends = ' +
     '(SELECT max(ends) FROM links))',
   "SELECT token FROM links WHERE (datetime(ends), ends) > (CURRENT_TIMESTAMP, '')",
+  'SELECT token FROM (SELECT token, datetime(ends) AS ends FROM links) WHERE ends > CURRENT_TIMESTAMP',
+  'SELECT t.token FROM links JOIN (SELECT DISTINCT datetime(ends) ends, token FROM links) AS t ' +
+    'USING (token) WHERE t.ends > CURRENT_TIMESTAMP',
+  'WITH w AS (SELECT token, datetime(ends) AS ends FROM links) ' +
+    'SELECT token FROM w WHERE w.ends > CURRENT_TIMESTAMP',
 ])('finds the link that has not expired with %s', async (text) => {
   const db = await open();
   const link = (token, aheadMs) => ({ token, ends: new Date(Date.now() + aheadMs) });
@@ -118,6 +131,13 @@ it('tells the END of a CASE from a column with that name', async () => {
 
   expect(await overdue('CASE WHEN n = 0 THEN CURRENT_TIMESTAMP ELSE datetime("end") END')).toEqual([]);
   await expect(overdue('"end"')).rejects.toThrow('shifts.end holds ISO times');
+  for (const text of [
+    'DELETE FROM shifts RETURNING end < CURRENT_TIMESTAMP',
+    'SELECT CASE WHEN end < CURRENT_TIMESTAMP THEN 1 END FROM shifts',
+    'UPDATE shifts SET n = CASE WHEN n THEN 1 END RETURNING end < CURRENT_TIMESTAMP',
+  ]) {
+    await expect(selectRows(db, text)).rejects.toThrow('shifts.end holds ISO times');
+  }
 });
 
 it('does not read a broken view for a statement that compares nothing', async () => {
