@@ -64,7 +64,7 @@ class Load {
 
 async function wrongKeysAt(replica, expected) {
   const keys = new Set();
-  for (let after = ''; after !== null; ) {
+  for (let after = ''; after !== null;) {
     const { body } = await replica.ask('GET', `/kvs?limit=1000&after=${after}`);
     for (const key of body.keys) keys.add(key);
     after = body.next;

@@ -212,7 +212,7 @@ function hashed(entry: ArchiveEntry, hash: Hash): ArchiveEntry {
  * Reads a file in chunks. A read stream would close the file when destroyed, and a restore reads it twice.
  */
 async function* chunksOf(file: FileHandle): AsyncIterable<Uint8Array> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });
     if (bytesRead === 0) return;
     position += bytesRead;

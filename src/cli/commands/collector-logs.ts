@@ -57,7 +57,7 @@ export async function showCollectorLogs(
     const tail = options.follow === true ? await request('logs/tail', filter, true) : undefined;
 
     const recent: LogRecord[] = [];
-    for (let after: string | undefined; recent.length < count; ) {
+    for (let after: string | undefined; recent.length < count;) {
       const limit = Math.min(count - recent.length, pageLengthMax);
       const response = await request('logs', { ...filter, from, limit, ...(after && { after }) });
       const page = (await response.json()) as { records: LogRecord[]; next?: string | null };

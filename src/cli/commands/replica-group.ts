@@ -58,7 +58,7 @@ export class ReplicaGroup {
     const reached = new Map<number, ReachedReplica>();
     const asked = new Set<string>();
 
-    for (let places = this.#places; places.length > 0; ) {
+    for (let places = this.#places; places.length > 0;) {
       for (const place of places) asked.add(authorityOf(place));
       const replicas = (await Promise.all(places.map((place) => this.#ask(place)))).flat();
       for (const replica of replicas) reached.set(replica.id, replica);

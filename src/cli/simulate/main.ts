@@ -69,7 +69,7 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
 
   const { usualSeeds, shardsMax } = simulation;
   const readiness = { warning, usualSeeds, shardsMax, memoryBytes: process.memoryUsage.rss() };
-  for (let order = await exchange({ type: 'ready', ...readiness }); order !== null; ) {
+  for (let order = await exchange({ type: 'ready', ...readiness }); order !== null;) {
     if (typeof order === 'number') {
       order = await exchange({ type: 'passed', result: await simulation.seed(order, stopping.signal) });
       continue;

@@ -11,7 +11,7 @@ export async function startClients({ addressesOf, record }: DrillContext): Promi
   const addresses = addressesOf('echo-a');
   let isOver = false;
   const running = (async () => {
-    for (let at = 0; !isOver; ) {
+    for (let at = 0; !isOver;) {
       const startMs = performance.now();
       const asked = fetch(`${addresses[at % addresses.length]}/asked`, {
         signal: AbortSignal.timeout(200),

@@ -269,7 +269,7 @@ it('reports too many open pages, and recovers automatically when others close', 
   const { origin, search } = new URL(address);
   // The streams are kept referenced, because an unreferenced one may be closed at any time.
   const others: ServerSentEventTextReader[] = [];
-  for (let event: string | undefined; event !== 'full'; ) {
+  for (let event: string | undefined; event !== 'full';) {
     const stream = await ServerSentEventTextReader.open(`${origin}/api/stream${search}`, '');
     others.push(stream);
     [, event] = await stream.next(/event: (\w+)\n/);

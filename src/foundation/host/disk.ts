@@ -76,8 +76,7 @@ export interface DiskFile {
 export type Done<T> = (outcome: DiskOutcome<T>) => void;
 
 export type DiskOutcome<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly failure: DiskFailure };
+  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly failure: DiskFailure };
 
 export interface DiskFailure {
   /**

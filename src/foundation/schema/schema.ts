@@ -24,8 +24,7 @@ export interface FieldProblem {
 }
 
 export type ValidationResult<T> =
-  | { readonly value: T; readonly problems?: undefined }
-  | { readonly problems: readonly FieldProblem[] };
+  { readonly value: T; readonly problems?: undefined } | { readonly problems: readonly FieldProblem[] };
 
 export function isSchema(value: unknown): value is Schema {
   return typeof (value as Partial<Schema> | null | undefined)?.['~standard']?.validate === 'function';

@@ -92,7 +92,7 @@ export class HttpHeadParser {
     if (start < 0 || start === bytes.length) return start < 0 ? start : httpHeadIncomplete;
     // Bytes beyond the limit are never examined, so that the error does not depend on how input is split.
     const limitAt = start + this.#limits.headBytesMax - this.#size;
-    const end = this.#scan(bytes, start, limitAt < bytes.length ? limitAt : bytes.length);
+    const end = this.#scan(bytes, start, Math.min(limitAt, bytes.length));
     if (end === httpHeadInvalid) return httpHeadInvalid;
     const stop = end === httpHeadIncomplete ? Math.min(limitAt, bytes.length) : end;
     const text = bytes.toString('latin1', start, stop);

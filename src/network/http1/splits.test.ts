@@ -9,7 +9,7 @@ import { expectSameParseResult } from './testing/splits.ts';
 function randomPieces(prng: Prng, bytes: Buffer): Buffer[] {
   const pieces: Buffer[] = [];
   const lengthMax = 1 + prng.below(60);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 1 + prng.below(lengthMax);
     pieces.push(bytes.subarray(at, end));
     at = end;

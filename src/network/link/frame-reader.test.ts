@@ -85,7 +85,7 @@ function validStream(prng: Prng): Uint8Array {
 function chunked(prng: Prng, bytes: Uint8Array): Uint8Array[] {
   const chunks: Uint8Array[] = [];
   const most = [1, 3, 20, 200, 5000][prng.below(5)] ?? 1;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const chunk = bytes.slice(at, at + 1 + prng.below(most));
     chunks.push(chunk);
     at += chunk.length;

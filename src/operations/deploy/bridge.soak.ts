@@ -107,7 +107,7 @@ describe('the four example systems', () => {
     const random = new Prng(seed);
     const draw = (names: string[]) => names.splice(random.below(names.length), 1);
     const before = await statuses();
-    for (const left = Object.keys(before).sort(); left.length > 0; ) {
+    for (const left = Object.keys(before).sort(); left.length > 0;) {
       const group = Array.from({ length: Math.min(left.length, 9) }, () => draw(left)).flat();
       await compose(random.chance(0.5) ? 'kill' : 'stop', ...group);
       while (group.length > 0) await compose('restart', '--no-deps', ...draw(group));

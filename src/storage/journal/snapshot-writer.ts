@@ -58,7 +58,7 @@ function* writeAll(plan: WriteSnapshotOptions, file: DiskFile): DiskCoroutine<nu
   part.header(plan.position);
   let chunks = 0;
   let written = 0;
-  for (let ended = false; !ended; ) {
+  for (let ended = false; !ended;) {
     while (part.length < limits.snapshotTurnBytes) {
       const chunk = plan.next();
       if (chunk === undefined) {

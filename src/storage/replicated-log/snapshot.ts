@@ -45,7 +45,7 @@ export function createStoredSnapshotSource(stored: readonly Uint8Array[]): () =>
 }
 
 function* batches(entries: readonly LogEntry[], bytesMax: number): Generator<readonly LogEntry[]> {
-  for (let at = 0; at < entries.length; ) {
+  for (let at = 0; at < entries.length;) {
     const start = at;
     for (let bytes = 0; at < entries.length && (at === start || bytes < bytesMax); at++) {
       bytes += entries[at]?.encoded.byteLength ?? 0;

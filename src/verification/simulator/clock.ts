@@ -94,7 +94,7 @@ export class SimulatedClock implements Clock {
     const timer = new SimulatedTimer();
     const nowMs = this.#machine.nowMs();
     // This also turns NaN into 0.
-    const waitMs = delayMs > 0 ? delayMs : 0;
+    const waitMs = Math.max(delayMs || 0, 0);
 
     let dueMs = nowMs + waitMs;
     // Floating-point addition may round down, so raise `dueMs` until a program that measures the elapsed time

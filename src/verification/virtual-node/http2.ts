@@ -9,7 +9,7 @@ export const startsWithHttp2Preface = (bytes: Buffer): boolean =>
  */
 export function http2Frames(bytes: Buffer): Buffer[] {
   const frames: Buffer[] = [];
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const header = start === 0 && startsWithHttp2Preface(bytes) ? preface.length : start;
     const end = header + 9 <= bytes.length ? header + 9 + bytes.readUIntBE(header, 3) : bytes.length;
     frames.push(bytes.subarray(start, end));

@@ -84,7 +84,7 @@ it('shows virtual time in Intl and Temporal, and compiles WebAssembly', async ()
 
 it('ends loops that wait for the clock', async () => {
   const seen = await runHandlerInSimulatedService(async () => {
-    for (const endMs = Date.now() + 50; Date.now() < endMs; );
+    for (const endMs = Date.now() + 50; Date.now() < endMs;);
     let isDue = false;
     setTimeout(() => (isDue = true), 50);
     while (!isDue) await timers.setImmediate();

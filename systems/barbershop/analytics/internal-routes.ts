@@ -78,7 +78,7 @@ const namesAsText = `* REPLACE (${asText('first_name')}, ${asText('last_name')})
 
 async function* runLines(etl: EtlPipeline, rebuilds: boolean): AsyncGenerator<string> {
   const ended = etl.run({ rebuilds }).catch((error: unknown) => ({ detail: describeError(error) }));
-  for (let last: EtlProgressLine | undefined; last === undefined; ) {
+  for (let last: EtlProgressLine | undefined; last === undefined;) {
     last = await Promise.race([ended, setTimeout(limits.progressMs, undefined)]);
     const { share, isRebuilding, rows } = etl.progress;
     const line: EtlProgressLine = last ?? {

@@ -63,6 +63,4 @@ export interface EtlRunResult {
 
 /** A line of the response to `POST /_holdfast/etl/run`. The last one is the result or the error. */
 export type EtlProgressLine =
-  | { readonly share: number; readonly text: string }
-  | EtlRunResult
-  | { readonly detail: string };
+  { readonly share: number; readonly text: string } | EtlRunResult | { readonly detail: string };

@@ -106,7 +106,7 @@ it('after writes on both sides of a partition, replicas stay stale for 2.5 s, th
 
   await cluster.network.plug(0);
   const pluggedMs = performance.now();
-  for (let newer = await alone.get('right', right); newer.status !== 200; ) {
+  for (let newer = await alone.get('right', right); newer.status !== 200;) {
     expect(newer.status).toBe(503);
     expect(since(pluggedMs)).toBeLessThan(backMs);
     const older: ReplicaResponse = await alone.get('last', old);

@@ -41,7 +41,7 @@ function needingFiles(
   const needing = new Set(
     tests.filter((source) => usesServer(source, server, client)).map((source) => source.path),
   );
-  for (let before = -1; before < needing.size; ) {
+  for (let before = -1; before < needing.size;) {
     before = needing.size;
     for (const source of tests) if (importsOneOf(source, needing)) needing.add(source.path);
   }

@@ -162,7 +162,7 @@ export class EventProducer {
   async trim(retentionMs: number): Promise<void> {
     const { host, log } = this.#context;
     let unread = 0;
-    for (let count = 1; count > 0 && !this.#isClosed; ) {
+    for (let count = 1; count > 0 && !this.#isClosed;) {
       const positions = (await this.readers.list()).map(({ position }) => position);
       count = await this.#log.trim(
         Math.min(this.#log.head, ...positions),

@@ -60,7 +60,7 @@ export class LogFile {
       fd = this.#open();
     }
     // On a nearly full disk, a write may be partial and the next one fail.
-    for (let written = 0; written < bytes.length; ) written += writeSync(fd, bytes, written);
+    for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
     this.#size += bytes.length;
   }
 

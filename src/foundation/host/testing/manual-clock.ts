@@ -14,7 +14,7 @@ export function manualClock(): Clock & { advance(ms: number): Promise<void> } {
       return { cancel: () => timers.delete(timer) };
     },
     async advance(ms) {
-      for (const endMs = nowMs + ms; nowMs < endMs; ) {
+      for (const endMs = nowMs + ms; nowMs < endMs;) {
         nowMs += 100;
         for (const timer of [...timers]) if (timer.atMs <= nowMs && timers.delete(timer)) timer.fire();
         await new Promise(setImmediate);

@@ -54,7 +54,7 @@ class SteadyClock implements Clock {
 
   setTimer(delayMs: number, fire: () => void): Timer {
     const nowMs = this.nowMs();
-    const waitMs = delayMs > 0 ? delayMs : 0;
+    const waitMs = Math.max(delayMs || 0, 0);
     const timer = { dueMs: nowMs + waitMs, stepLimitMs: stepLimitMsOf(waitMs), fire };
     this.#stepEndMs = Math.min(this.#stepEndMs, nowMs + timer.stepLimitMs);
     this.#timers.add(timer);

@@ -19,7 +19,7 @@ const reports = (upstream: TestUpstream): string[] =>
 function servePattern(upstream: TestUpstream, pattern: string, count: number, everyMs = 0): void {
   for (let index = 0; index < count; index++) {
     const outcome = pattern[index % pattern.length] === '+' ? okOutcome : failedOutcome;
-    for (let at = ''; at !== 'a1'; ) at = upstream.serve(1, { a1: outcome })[0] as string;
+    for (let at = ''; at !== 'a1';) at = upstream.serve(1, { a1: outcome })[0] as string;
     if (upstream.endpoint('a1').isEjected) return;
     upstream.nowMs += everyMs;
   }

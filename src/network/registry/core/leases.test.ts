@@ -60,7 +60,7 @@ class Session {
   /** Lets time pass in ticks; the lines of keep-alives are left out. */
   pass(ms: number): string[] {
     const lines: string[] = [];
-    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + ms; this.nowMs < untilMs;) {
       this.nowMs += limits.tickMs;
       lines.push(...this.#step({ type: 'tick', nowMs: this.nowMs }));
     }

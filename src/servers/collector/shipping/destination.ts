@@ -6,8 +6,7 @@ import type { LogShippingSettings } from '../shipping-settings.ts';
 
 /** The outcome for one document. A `delayed` one is retried. */
 export type LogShippingOutcome =
-  | { readonly kind: 'stored' }
-  | { readonly kind: 'delayed' | 'rejected'; readonly why: string };
+  { readonly kind: 'stored' } | { readonly kind: 'delayed' | 'rejected'; readonly why: string };
 
 /** Returns an outcome for each document, or rejects if the request as a whole failed. */
 export type LogDocumentSender = (

@@ -131,7 +131,7 @@ export class LogShipper {
   async #deliver(documents: readonly LogDocument[]): Promise<void> {
     /** Why each document that is resent without labels was rejected. The same refusal confirms that. */
     const rejections = new Map<LogDocument, string>();
-    for (let left = documents; left.length > 0; ) {
+    for (let left = documents; left.length > 0;) {
       const outcomes = await this.#sendInParts(left);
       const again: LogDocument[] = [];
       let delay: string | undefined;

@@ -28,7 +28,6 @@ export interface LiveTailBatch {
 }
 
 export type TelemetryStoreNotice =
-  | TelemetryWriterEvent
-  | ({ readonly type: 'tail'; readonly tail: number } & LiveTailBatch);
+  TelemetryWriterEvent | ({ readonly type: 'tail'; readonly tail: number } & LiveTailBatch);
 
 export type TelemetryStoreThread = WorkerThreadClient<TelemetryStoreRequest, TelemetryStoreNotice>;

@@ -75,7 +75,7 @@ export class TelemetryWriter {
     // Rotation is checked before the retry loop. Otherwise, on a full disk, every attempt would create
     // another telemetry file.
     if (slice !== undefined && !this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
-    for (let isSecond = false; ; ) {
+    for (let isSecond = false; ;) {
       try {
         const refused = this.#open(nowMs).write(batches, nowMs);
         this.#isAtCardinalityLimit ||= refused.some(({ isCrowded }) => isCrowded);

@@ -17,7 +17,7 @@ export function* parsePrometheusSamples(
   text: string,
   prefixes: readonly string[],
 ): Generator<PrometheusSample> {
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     const end = text.indexOf('\n', from);
     const to = end < 0 ? text.length : end;
     if (prefixes.some((prefix) => text.startsWith(prefix, from))) {

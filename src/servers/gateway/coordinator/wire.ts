@@ -23,5 +23,4 @@ export interface CoordinatorThreadData extends CoordinatorThreadConfig {
 
 /** The first message of the thread. Each later one is the number of stuck transactions. */
 export type CoordinatorStartupMessage =
-  | { readonly address: string }
-  | { readonly error: string; readonly mayRecover?: boolean };
+  { readonly address: string } | { readonly error: string; readonly mayRecover?: boolean };

@@ -115,7 +115,7 @@ export class RouteTable<Route extends RoutePattern> {
   #prefixOf(method: string, target: string, end: number): Entry<Route> | undefined {
     let segment = this.#root;
     let best = takes(segment.prefixes, method);
-    for (let at = 0; at < end && segment.written.size > 0; ) {
+    for (let at = 0; at < end && segment.written.size > 0;) {
       const next = endOfSegment(target, at + 1, end);
       const below = segment.written.get(target.slice(at + 1, next));
       if (below === undefined) break;

@@ -33,8 +33,7 @@ export interface RegistrationStore {
 }
 
 export type ListRegistrationsOutcome =
-  | { readonly result: 'kept'; readonly enrolments: readonly StoredInstanceRegistration[] }
-  | StorageFailure;
+  { readonly result: 'kept'; readonly enrolments: readonly StoredInstanceRegistration[] } | StorageFailure;
 
 export type AddRegistrationOutcome =
   | { readonly result: 'added' }
@@ -43,9 +42,7 @@ export type AddRegistrationOutcome =
   | StorageFailure;
 
 export type RemoveRegistrationOutcome =
-  | { readonly result: 'removed' }
-  | { readonly result: 'absent' }
-  | StorageFailure;
+  { readonly result: 'removed' } | { readonly result: 'absent' } | StorageFailure;
 
 export interface StorageFailure {
   readonly result: 'failed';

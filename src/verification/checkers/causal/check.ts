@@ -17,8 +17,7 @@ import { computeReadsFrom } from './reads-from.ts';
 import { acknowledgedWrites } from './writes.ts';
 
 export type CausalVerdict =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly violation: CausalViolation };
+  { readonly ok: true } | { readonly ok: false; readonly violation: CausalViolation };
 
 export interface CausalViolation {
   readonly kind: ViolationKind;

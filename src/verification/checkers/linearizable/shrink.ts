@@ -64,9 +64,9 @@ export class CounterExampleShrinker<State, Input, Output> {
   /** Treats as many of the selected operations as possible as pending, in ever smaller chunks. */
   #minimize(isSelected: (operation: TimedOperation<Input, Output>) => boolean): void {
     let selected = [...this.#core.kept].filter(isSelected);
-    for (let size = selected.length; size >= 1; ) {
+    for (let size = selected.length; size >= 1;) {
       const before = selected.length;
-      for (let start = 0; start < selected.length; ) {
+      for (let start = 0; start < selected.length;) {
         if (this.#stepsLeft <= 0) return;
         const chunk = new Set(selected.slice(start, start + size));
         const fewer = [...this.#core.kept].filter((operation) => !chunk.has(operation));

@@ -11,9 +11,9 @@ export async function minimizeFaultsOfFailingRun(
   let smallest = full;
   let runs = 0;
 
-  for (let size = keysOf(full).length; size > 0; ) {
+  for (let size = keysOf(full).length; size > 0;) {
     const before = smallest;
-    for (let start = 0; start < keysOf(smallest).length && runs++ < limits.reductionRunsMax; ) {
+    for (let start = 0; start < keysOf(smallest).length && runs++ < limits.reductionRunsMax;) {
       const played = await replay(keysOf(smallest).toSpliced(start, size));
       if (played.failure === undefined) start += size;
       else smallest = played;

@@ -190,7 +190,7 @@ function http2Text(bytes: Buffer, protocol: Protocol): string | undefined {
 /** Returns the payloads of the data frames (RFC 6455, 5.2), or undefined if there are none. */
 function webSocketText(bytes: Buffer): string | undefined {
   const payloads: string[] = [];
-  for (let offset = 0; offset + 2 <= bytes.length; ) {
+  for (let offset = 0; offset + 2 <= bytes.length;) {
     const [first = 0, second = 0] = bytes.subarray(offset);
     const extra = [2, 8][(second & 0x7f) - 126] ?? 0;
     const start = offset + 2 + extra + (second & 0x80 ? 4 : 0);

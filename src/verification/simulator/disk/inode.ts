@@ -188,7 +188,7 @@ function tornEdits(edit: Edit, contentLength: number, prng: Prng): Edit[] {
   let length = contentLength;
   const end = edit.position + edit.bytes.byteLength;
 
-  for (let from = edit.position; from < end; ) {
+  for (let from = edit.position; from < end;) {
     const sectorEnd = from - (from % limits.sectorBytes) + limits.sectorBytes;
     const to = Math.min(end, sectorEnd);
     const tornAt = prng.chance(0.1) ? from + prng.below(to - from) : to;

@@ -38,7 +38,7 @@ export class ReceiveQueue {
       const fits = position + bytes.byteLength <= this.#expected + limits.receiveBytesMax;
       const index = this.#outOfOrder.findIndex((piece) => piece.position === position);
       // Of two segments with the same start the later is kept, because a retransmission can only be longer.
-      if (fits) this.#outOfOrder.splice(index < 0 ? 0 : index, index < 0 ? 0 : 1, { position, bytes, end });
+      if (fits) this.#outOfOrder.splice(Math.max(index, 0), index < 0 ? 0 : 1, { position, bytes, end });
       return;
     }
 

@@ -74,7 +74,7 @@ async function moveRelatives(
 /** Fetches the names of customers who booked through `POST /appointments`, or under an earlier release. */
 export async function fillAccountNames(context: BookingContext): Promise<void> {
   const { database, authen } = context;
-  for (let lastId = 0; ; ) {
+  for (let lastId = 0; ;) {
     const ids = (await unnamedAccountsAfter(database, lastId)).map(({ id }) => id);
     if (ids.length === 0) return;
 

@@ -13,7 +13,7 @@ export function UnmarkedVisits({ changed }: { readonly changed: () => void }) {
 
   async function completeAll(): Promise<void> {
     try {
-      for (let remaining = count; remaining > 0; )
+      for (let remaining = count; remaining > 0;)
         ({ remaining } = await bookingApi.completeUnmarked({ until }));
     } finally {
       reload();

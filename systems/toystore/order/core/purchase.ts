@@ -12,13 +12,7 @@ import type { UnresolvedPurchase } from './snapshot.ts';
  * closing: the record of the release is proposed but not committed.
  */
 export type PurchaseStage =
-  | 'proposing'
-  | 'wanted'
-  | 'reserving'
-  | 'taken'
-  | 'deciding'
-  | 'releasing'
-  | 'closing';
+  'proposing' | 'wanted' | 'reserving' | 'taken' | 'deciding' | 'releasing' | 'closing';
 
 /**
  * The leader's in-memory state of a purchase request, in addition to what the replicated `OrderBook` holds.

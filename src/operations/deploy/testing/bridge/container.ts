@@ -194,7 +194,7 @@ export class FakeDockerContainer extends EventEmitter {
     if (kind === undefined || kind === 'NONE') return;
     this.health = 'starting';
     const graceEndMs = performance.now() + (StartPeriod ?? 0) / 1e6;
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       await sleep((Interval || 30e9) / 1e6);
       if (this.#sandbox !== sandbox) return;
       if (this.state === 'paused') continue;

@@ -73,7 +73,7 @@ export function desyncCheckResponse(target: string): string {
 export async function writeToSocketInRandomChunks(prng: Prng, socket: Socket, text: string): Promise<void> {
   const bytes = Buffer.from(text, 'latin1');
   const lengthMax = prng.chance(0.7) ? bytes.length : 1 + prng.below(60);
-  for (let at = 0; at < bytes.length && !socket.destroyed; ) {
+  for (let at = 0; at < bytes.length && !socket.destroyed;) {
     const end = lengthMax === bytes.length ? bytes.length : at + 1 + prng.below(lengthMax);
     socket.write(bytes.subarray(at, end));
     at = end;

@@ -147,7 +147,7 @@ export class CausalDelivery {
    * origin.
    */
   #release(accepted: (encoded: EncodedRecord) => void): 'accepted' | 'late' {
-    for (let hasAccepted = this.#heldRecords > 0; hasAccepted; ) {
+    for (let hasAccepted = this.#heldRecords > 0; hasAccepted;) {
       hasAccepted = false;
       for (const [origin, held] of this.#held) {
         for (;;) {

@@ -90,7 +90,7 @@ describe('nextBatch', () => {
     const delivery = deliveryOf(words, 40, 'x'.repeat(20_000));
     const outgoing = outgoingTo('', 0);
     let sent = 0;
-    for (let message = nextBatch(delivery, own, outgoing, upTo(0)); message !== undefined; ) {
+    for (let message = nextBatch(delivery, own, outgoing, upTo(0)); message !== undefined;) {
       expect(message instanceof Uint8Array && message.byteLength).toBeLessThan(
         limits.batchBytesMax + 21_000,
       );

@@ -48,7 +48,7 @@ export function passesReferenceChecker(history: CausalHistory): boolean {
 export function resolveReadsFromRelation(history: CausalHistory): readonly number[] | undefined {
   const { operations, source } = toReferenceCheckerHistory(history);
   const settled = [...source];
-  for (let isNew = true; isNew; ) {
+  for (let isNew = true; isNew;) {
     isNew = false;
     const past = happensBefore({ operations, source: settled });
     if (!past.isIrreflexive()) return undefined;

@@ -185,7 +185,7 @@ export class RealPostgresDatabases {
     const intact = new Set(unchanged.map(({ oid }) => oid));
     if (skipsTriggers) return intact;
 
-    for (let size = -1; size !== intact.size; ) {
+    for (let size = -1; size !== intact.size;) {
       size = intact.size;
       for (const { oid, parents } of unchanged)
         if (parents.some((parent) => !intact.has(parent))) intact.delete(oid);

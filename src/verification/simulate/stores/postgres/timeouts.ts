@@ -1,7 +1,5 @@
 export type PostgresTimeoutName =
-  | 'statement_timeout'
-  | 'lock_timeout'
-  | 'idle_in_transaction_session_timeout';
+  'statement_timeout' | 'lock_timeout' | 'idle_in_transaction_session_timeout';
 
 export interface PostgresTimeoutChange {
   readonly name: PostgresTimeoutName;
