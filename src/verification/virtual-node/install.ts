@@ -8,6 +8,7 @@ import { patchFsWithOverlay } from './files/program-files.ts';
 import { patchHttpClients } from './http-clients.ts';
 import { patchCryptoKeys } from './keys.ts';
 import { limits } from './limits.ts';
+import { requirePrivateNodeApis } from './node-apis.ts';
 import { MonkeyPatchSet } from './patch.ts';
 import { currentVirtualProcess, currentVirtualThread, runInVirtualThread } from './process.ts';
 import { patchProcess, patchProcessCwdAndStats } from './process-object.ts';
@@ -30,31 +31,9 @@ let users = 0;
  * `extend` adds patches of the caller's own.
  */
 export function virtualizeNode(extend?: (patches: MonkeyPatchSet) => void): Disposable {
-  if (users++ === 0) {
-    const all = [
-      patchClocks,
-      patchTimers,
-      patchRandom,
-      patchCryptoKeys,
-      patchFsAsReadOnly,
-      patchProcess,
-      patchSockets,
-    ];
-    for (const patch of [
-      ...all,
-      patchProcessCwdAndStats,
-      patchFsWithOverlay,
-      patchDirectoryListings,
-      patchHttpClients,
-      patchWorkers,
-      patchWebAssembly,
-      watchResources,
-      watchImports,
-    ])
-      patch(patches);
-    extend?.(patches);
-    syncBuiltinESMExports();
-  }
+  if (users === 0) install(extend);
+  users += 1;
+
   return {
     [Symbol.dispose]() {
       if (--users > 0) return;
@@ -62,6 +41,36 @@ export function virtualizeNode(extend?: (patches: MonkeyPatchSet) => void): Disp
       syncBuiltinESMExports();
     },
   };
+}
+
+function install(extend: ((patches: MonkeyPatchSet) => void) | undefined): void {
+  requirePrivateNodeApis();
+
+  const all = [
+    patchClocks,
+    patchTimers,
+    patchRandom,
+    patchCryptoKeys,
+    patchFsAsReadOnly,
+    patchProcess,
+    patchSockets,
+    patchProcessCwdAndStats,
+    patchFsWithOverlay,
+    patchDirectoryListings,
+    patchHttpClients,
+    patchWorkers,
+    patchWebAssembly,
+    watchResources,
+    watchImports,
+  ];
+  try {
+    for (const patch of all) patch(patches);
+    extend?.(patches);
+  } catch (error) {
+    patches.undo();
+    throw error;
+  }
+  syncBuiltinESMExports();
 }
 
 let importCount = 0;

@@ -4,6 +4,7 @@ import tls from 'node:tls';
 import { virtualizeDns } from './dns.ts';
 import { SimulationEscapeError, throwSimulationEscape } from './escapes.ts';
 import type { VirtualEndpoint, VirtualSocketAddress } from './network.ts';
+import { readSymbolField } from './node-apis.ts';
 import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import {
   captureAsyncContext,
@@ -271,12 +272,11 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: Vir
  * its `onread` option.
  */
 function readerOf(socket: NodeSocket): (bytes: Buffer) => boolean {
-  const symbols = Object.getOwnPropertySymbols(socket);
-  const field = (name: string) =>
-    Reflect.get(socket, symbols.find((each) => each.description === name) ?? '');
-  const onRead: AnyFunction | null = field('kBufferCb');
+  const onRead = readSymbolField<AnyFunction | null>(socket, 'kBufferCb');
   if (!onRead) return (bytes) => socket.push(bytes);
-  const nextBuffer = (): Uint8Array => field('kBufferGen')?.() ?? field('kBuffer');
+
+  const nextBuffer = (): Uint8Array =>
+    readSymbolField<AnyFunction | null>(socket, 'kBufferGen')?.() ?? readSymbolField(socket, 'kBuffer');
   let buffer = nextBuffer();
   return (bytes) => {
     let wantsMore = true;

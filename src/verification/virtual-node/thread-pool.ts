@@ -1,4 +1,6 @@
 import fs from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { readSymbolField } from './node-apis.ts';
 import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 
@@ -42,7 +44,7 @@ export function virtualizeZlibStream(resource: object, process: VirtualProcess):
   handle.init = (...args) => {
     const onWritten: AnyFunction = args.find((arg) => typeof arg === 'function');
     handle.write = (...written) => {
-      const stream = ownerOf(handle);
+      const stream = readSymbolField<Duplex>(handle, 'owner_symbol');
       void process.deliver(Promise.resolve()).then(() => {
         if (!stream.destroyed) handle.writeSync(...written);
         if (!stream.errored) onWritten.call(handle);
@@ -52,16 +54,9 @@ export function virtualizeZlibStream(resource: object, process: VirtualProcess):
   };
 }
 
-function ownerOf(handle: object): { readonly destroyed: boolean; readonly errored: unknown } {
-  const owner = Object.getOwnPropertySymbols(handle).find(
-    ({ description }) => description === 'owner_symbol',
-  );
-  return Reflect.get(handle, owner ?? '');
-}
-
 export function patchWebAssembly(patches: MonkeyPatchSet): void {
   for (const name of ['compile', 'instantiate']) {
-    patches.replace(
+    patches.replaceIfPresent(
       Reflect.get(globalThis, 'WebAssembly') ?? {},
       name,
       (process, original) =>

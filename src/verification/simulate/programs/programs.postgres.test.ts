@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import fs, { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import sqlite from 'node:sqlite';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
@@ -54,6 +55,53 @@ it('sends what a program writes to a scratch folder, which each seed finds empty
     'real',
   ]);
   expect(existsSync(join(folder, 'data/a'))).toBe(false);
+});
+
+it('reaches the scratch folder through the streams and blobs of node:fs', async () => {
+  const folder = temporaryProject({
+    'main.js': httpServerSourceFromBody(`
+      const fs = require('fs');
+      const stream = new fs.Utf8Stream({ dest: 'log' });
+      stream.write('written');
+      stream.end();
+      await require('events').once(stream, 'close');
+      const blob = fs.openAsBlobSync?.('log') ?? (await fs.openAsBlob('log'));
+      return [await blob.text(), fs.statSync('log') instanceof fs.Stats];`),
+  });
+
+  expect((await simulateAndCollectResponses(folder, { postgres })).at(-1)).toEqual(['written', true]);
+  expect(existsSync(join(folder, 'log'))).toBe(false);
+});
+
+it.each(Object.keys(sqlite).filter((name) => /^(Database|backup)/.test(name)))(
+  'refuses %s of node:sqlite',
+  async (name) => {
+    const folder = temporaryProject({
+      'main.js': httpServerSourceFromBody(
+        `new (require('node:sqlite').${name})(__dirname + '/real.sqlite');`,
+      ),
+    });
+
+    await expect(simulateAndCollectResponses(folder, { postgres })).rejects.toThrow(
+      'opened a SQLite database',
+    );
+    expect(existsSync(join(folder, 'real.sqlite'))).toBe(false);
+  },
+);
+
+it.each([
+  ['fs', fs],
+  ['fs/promises', fs.promises],
+])('refuses a function that a later Node adds to node:%s', async (name, module) => {
+  module.shred = vi.fn();
+  onTestFinished(() => delete module.shred);
+  const { shred } = module;
+  const folder = temporaryProject({
+    'main.js': httpServerSourceFromBody(`require('${name}').shred('a');`),
+  });
+
+  await expect(simulateAndCollectResponses(folder, { postgres })).rejects.toThrow('it used fs.shred');
+  expect(shred).not.toHaveBeenCalled();
 });
 
 it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notifies', async () => {

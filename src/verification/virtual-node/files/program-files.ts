@@ -22,11 +22,19 @@ const functions: readonly (readonly [uses: readonly Use[], names: string])[] = [
   [['remove', 'write'], 'rename'],
   [[], 'close fchmod fchown fdatasync fstat fsync ftruncate futimes read readv write writev'],
 ];
+/** These are replaced one by one, here or with the directory listings. */
+const replacedSingly = 'glob openAsBlob opendir watch watchFile';
+/** These touch no file, or reach files only through the functions above. */
+const harmless =
+  'createReadStream createWriteStream unwatchFile _toUnixTimestamp ' +
+  'Dir Dirent FileReadStream FileWriteStream ReadStream Stats Utf8Stream WriteStream';
 /**
- * These functions are refused, because a symbolic link in the scratch folder could redirect a write to a real
- * file.
+ * Any other function is refused, including those that a later Node adds. `symlink` and `cp` must stay so,
+ * because a symbolic link in the scratch folder could redirect a write to a real file.
  */
-const refused = ['cp', 'symlink', 'mkdtempDisposable'];
+const supported = new Set(
+  [...functions.map(([, names]) => names), replacedSingly, harmless].flatMap((names) => names.split(' ')),
+);
 const takesTwoPaths = ['copyFileSync', 'cpSync', 'linkSync', 'renameSync', 'symlinkSync'];
 const returnsPath = ['mkdir', 'mkdtemp', 'realpath'];
 const passesBufferBack = ['read', 'readv', 'write', 'writev'];
@@ -39,7 +47,7 @@ const openFiles = new WeakMap<VirtualProcess, Set<number>>();
  */
 export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
   const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
-    patches.replace(
+    patches.replaceIfPresent(
       target,
       name,
       (process, original) =>
@@ -75,18 +83,28 @@ export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
     }
   }
 
-  replace(fs, 'openAsBlob', () => async (path, options) => new Blob([fs.readFileSync(path)], options));
+  const readBlob: AnyFunction = (path, options) => new Blob([fs.readFileSync(path)], options);
+  replace(fs, 'openAsBlob', () => async (path, options) => readBlob(path, options));
+  replace(fs, 'openAsBlobSync', () => readBlob);
   for (const realpath of [fs.realpath, fs.realpathSync]) replace(realpath, 'native', () => realpath);
-  for (const name of refused) {
-    const refuse = (process: VirtualProcess) => () =>
-      throwSimulationEscape(process, `used fs.${name}`, 'use copyFile or mkdir');
-    replace(fs, name, refuse);
-    replace(fs, `${name}Sync`, refuse);
-    replace(fs.promises, name, refuse);
+
+  for (const target of [fs, fs.promises]) {
+    for (const name of unsupportedFunctionsOf(target)) {
+      const refuse = (process: VirtualProcess) => () =>
+        throwSimulationEscape(process, `used fs.${name}`, 'use writeFile, copyFile, mkdir or mkdtemp');
+      replace(target, name, refuse);
+    }
   }
+
   // A file watcher that never fires, because only the program itself changes its files.
   const idleWatcher = (): object => Object.assign(new EventEmitter(), { close() {}, ref() {}, unref() {} });
   for (const name of ['watch', 'watchFile']) replace(fs, name, () => idleWatcher);
+}
+
+function unsupportedFunctionsOf(module: object): string[] {
+  return Object.keys(module)
+    .filter((name) => !supported.has(name.replace(/Sync$/, '')))
+    .filter((name) => typeof Reflect.get(module, name) === 'function');
 }
 
 /**

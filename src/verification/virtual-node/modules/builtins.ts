@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { Writable } from 'node:stream';
 import { types } from 'node:util';
 import { throwSimulationEscape } from '../escapes.ts';
-import { runInVirtualThread, type VirtualThread } from '../process.ts';
+import { runInVirtualThread, type VirtualProcess, type VirtualThread } from '../process.ts';
 import { childProcessFunctionsOf } from './child-processes.ts';
 import { keyDerivationFunctionsOf } from './key-derivation.ts';
 import { shallowCopy } from './scope.ts';
@@ -71,16 +71,23 @@ export class BuiltinModules {
     if (name === 'crypto') return Object.assign(shallowCopy(real), keyDerivationFunctionsOf(process));
     if (name === 'child_process')
       return Object.assign(shallowCopy(real), childProcessFunctionsOf(process.options.machine));
-
-    function DatabaseSync(): never {
-      return throwSimulationEscape(
-        process,
-        'opened a SQLite database',
-        'configure the program for PostgreSQL',
-      );
-    }
-    return Object.assign(shallowCopy(real), name === 'sqlite' ? { DatabaseSync } : removed[name]);
+    if (name === 'sqlite') return Object.assign(shallowCopy(real), refusedSqliteFunctionsOf(process, real));
+    return Object.assign(shallowCopy(real), removed[name]);
   }
+}
+
+/** Native code would write to the real files, so a program gets no function of `node:sqlite`. */
+function refusedSqliteFunctionsOf(process: VirtualProcess, sqlite: object): object {
+  function refuse(): never {
+    return throwSimulationEscape(
+      process,
+      'opened a SQLite database',
+      'configure the program for PostgreSQL',
+    );
+  }
+
+  const functions = Object.entries(sqlite).filter(([, value]) => typeof value === 'function');
+  return Object.fromEntries(functions.map(([name]) => [name, refuse]));
 }
 
 /**
