@@ -36,12 +36,29 @@ const till = {
   query: ({ paid, payers }) => ({ paid, payers: [...payers] }),
 };
 
+const theatre = {
+  initial: { seats: new Set(), bookings: [], byGuest: {} },
+  apply(state, { seat, guest, at, returns }) {
+    if (seat === undefined) return null;
+    const booking = { seat, guest, at: new Date(at), sentAs: typeof at };
+    state.seats.add(seat);
+    state.bookings.push(booking);
+    state.byGuest = Object.groupBy(state.bookings, (each) => each.guest);
+    return { date: booking.at, set: state.seats, count: state.seats.size }[returns ?? 'count'];
+  },
+  query: ({ seats, bookings }) => ({
+    seats: [...seats],
+    days: bookings.map(({ at }) => at.getUTCDate()),
+    sentAs: [...new Set(bookings.map(({ sentAs }) => sentAs))],
+  }),
+};
+
 /** Never rewrite these archives: each was written by the release that it is named after. */
 async function folderOfRelease(version) {
   const folder = await mkdtemp(join(tmpdir(), 'holdfast-log-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(import.meta.dirname, `testdata/${version}.tgz`);
-  await extract({ file, cwd: folder, preserveOwner: false });
+  await extract({ file, cwd: folder, preserveOwner: false, maxDecompressionRatio: 10_000 });
   return folder;
 }
 
@@ -120,4 +137,24 @@ it('replays a log of 0.10.0 as that release ran it, with a key that it had dropp
     message: expect.stringContaining('no longer known'),
   });
   expect((await state.read()).paid).toBe(1_112);
+});
+
+// Seat n was booked with a Date of day n. The bookings of seats 1 and 2 are in a snapshot in parts, and those
+// of 3 to 7 in the journal after it. Those of 3 and 6 had no key.
+it('replays a log of 0.11.0, with the Dates and Sets that JSON changed in its commands and results', async () => {
+  const folder = await folderOfRelease('0.11.0');
+  const port = await freePort();
+  const { state, status } = await startReplica(theatre, folder, port, [port]);
+  const all = [1, 2, 3, 4, 5, 6, 7];
+
+  await expect.poll(() => state.read()).toEqual({ seats: all, days: all, sentAs: ['string'] });
+  expect(await status()).toMatchObject({ logId: '4e9746e25345' });
+
+  const repeat = (key) => state.propose({ seat: 8, guest: 'ed', at: '2030-01-08' }, { key });
+  expect(await repeat('in-snapshot')).toBe(1);
+  expect(await repeat('date-in-snapshot')).toBe('2030-01-02T00:00:00.000Z');
+  expect(await repeat('date')).toBe('2030-01-04T00:00:00.000Z');
+  expect(await repeat('set')).toEqual({});
+  expect(await repeat('last')).toBe(7);
+  expect(await repeat('new')).toBe(8);
 });
