@@ -1,4 +1,4 @@
-// Upgrades a toy store of 0.10.0 one process at a time under load. Needs git history.
+// Upgrades a toy store of an earlier release one process at a time under load. Needs git history.
 
 import { until } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
@@ -7,7 +7,7 @@ import { RecordingTestCustomers } from '../../systems/toystore/testing/customers
 import { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { installRelease } from './testing/installation.ts';
 
-const releasedCommit = 'e7d612d7';
+const commits = { '0.10.0': 'e7d612d7', '0.11.0': '9c18a545' };
 const stepMs = 60_000;
 
 async function restart(part) {
@@ -16,12 +16,20 @@ async function restart(part) {
   await expect.poll(async () => (await part.ask('GET', '/ready')).status, { timeout: stepMs }).toBe(200);
 }
 
+const rolloutOrders = {
+  'the front end': ({ frontEnd, replicas, catalog }) => [frontEnd, ...replicas, catalog],
+  'the catalog': ({ frontEnd, replicas, catalog }) => [catalog, ...replicas.toReversed(), frontEnd],
+  'the replicas': ({ frontEnd, replicas, catalog }) => [...replicas, frontEnd, catalog],
+};
+
 it.each([
-  ['the front end', ({ frontEnd, replicas, catalog }) => [frontEnd, ...replicas, catalog]],
-  ['the catalog', ({ frontEnd, replicas, catalog }) => [catalog, ...replicas.toReversed(), frontEnd]],
-  ['the replicas', ({ frontEnd, replicas, catalog }) => [...replicas, frontEnd, catalog]],
-])('keeps every order from 0.10.0 to this release, %s first', { timeout: 600_000 }, async (_, orderOf) => {
-  const { root, upgrade, goBack } = installRelease(releasedCommit, 'systems/toystore');
+  ['0.10.0', 'the front end'],
+  ['0.10.0', 'the catalog'],
+  ['0.10.0', 'the replicas'],
+  ['0.11.0', 'the catalog'],
+  ['0.11.0', 'the replicas'],
+])('keeps every order from %s to this release, %s first', { timeout: 600_000 }, async (release, first) => {
+  const { root, upgrade, goBack } = installRelease(commits[release], 'systems/toystore');
   const env = { HOLDFAST_BUILD: 'off' };
   const store = await ToystoreUnderTest.start({ root, env, toys: { Tux: 10_000_000, Uno: 10_000_000 } });
   onTestFinished(() => store.stop());
@@ -34,7 +42,7 @@ it.each([
     return until(() => customers.bought.length >= goal, 'more orders are confirmed', stepMs);
   };
   const rollOut = async () => {
-    for (const part of orderOf(store)) {
+    for (const part of rolloutOrders[first](store)) {
       await sellMore();
       // There is one front end, so the customers wait while it is replaced.
       await (part === store.frontEnd ? customers.holdDuring(() => restart(part)) : restart(part));
@@ -49,10 +57,12 @@ it.each([
   expect(await auditOrders(store, customers)).toEqual([]);
   expect(store.replicas.flatMap(({ lines }) => lines).join('\n')).not.toContain('disagree');
 
-  // Going back needs a backup, because the former catalog refuses the journal.
-  await store.catalog.stop();
+  // Going back needs a backup, because the former release refuses the journals.
   goBack();
-  await expect(store.catalog.start()).rejects.toThrow('cannot be read by this version');
+  for (const part of release === '0.10.0' ? [store.replica(1), store.catalog] : [store.replica(1)]) {
+    await part.stop();
+    await expect(part.start()).rejects.toThrow('cannot be read by this version');
+  }
 
   process.stdout.write(
     `${bought.length} orders, ${failed.length} refused, the longest took ${Math.round(longestMs)} ms\n`,

@@ -139,7 +139,7 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     bug: 'large results push out keys, so that a repeat takes effect again',
     foundBy: 'exactly once',
     story: 'large-results',
-    file: 'core/raft/requests.ts',
+    file: 'core/raft/latest-requests.ts',
     from: 'if (!this.keepsKeys) ',
     to: '',
   },

@@ -4,6 +4,7 @@ import {
   checkOptions,
   drive,
   HoldfastError,
+  jsonOrUndefined,
   type KnownOptions,
   unreachable,
 } from '../../foundation/std/index.ts';
@@ -76,7 +77,8 @@ const leaderClientOptions: KnownOptions<LeaderClientOptions> = {
 
 /**
  * Sends requests to whichever replica leads, and again to its successor after a failover. A follower responds
- * 421 with `{ leader: { address } | null }`, and a leader whose disk is full 507.
+ * 421 with `{ leader: { address } | null }`, and a leader whose disk is full 507. A 507 with
+ * `{ problem }` fails the request with that text.
  */
 export class LeaderClient {
   readonly #options: LeaderClientOptions & Pick<ServiceContext, 'host' | 'log'>;
@@ -102,7 +104,10 @@ export class LeaderClient {
     this.#step({ type: 'replicas', replicas: this.#replicas.names });
   }
 
-  /** Rejects with `unavailable` if nothing was done, `deadline_exceeded` if a POST's outcome is unknown. */
+  /**
+   * Rejects with `unavailable` if this call did nothing, which says nothing of an earlier call with the same
+   * key, and with `deadline_exceeded` if a POST's outcome is unknown.
+   */
   request(request: LeaderRequest): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
       if (this.#inFlight >= limits.requestsMax) {
@@ -203,7 +208,7 @@ export class LeaderClient {
 
     pending.sending = undefined;
     if (response instanceof HoldfastError) this.#failed(pending, replica, response);
-    else if (response.status === diskFullStatus) this.#diskFull(pending, replica);
+    else if (response.status === diskFullStatus) this.#full(pending, replica, response);
     else if (response.status === misdirectedStatus)
       this.#misdirected(pending, replica, response.json() as Misdirected);
     else this.#settle(pending, () => pending.resolve(response));
@@ -217,6 +222,21 @@ export class LeaderClient {
     pending.mayHaveExecuted ||= may_have_executed;
     const hint = leader === null ? undefined : this.#replicas.nameAt(leader.address);
     this.#step({ type: 'turned-away', request: pending, replica, hint });
+  }
+
+  /** Another leader would have the same `problem`, so a request that gets one fails at once. */
+  #full(pending: PendingRequest, replica: string, response: CallResponse): void {
+    const { problem } = (jsonOrUndefined(response.text()) ?? {}) as { readonly problem?: unknown };
+    if (typeof problem !== 'string') {
+      this.#diskFull(pending, replica);
+      return;
+    }
+
+    const { label } = this.#options;
+    const error = pending.mayHaveExecuted
+      ? new HoldfastError('deadline_exceeded', `${label} ${unknown} ${problem}`)
+      : new HoldfastError('unavailable', `${label} ${logFull} ${problem}`, { mayHaveExecuted: false });
+    this.#settle(pending, () => pending.reject(error));
   }
 
   /** A leader with a full disk soon transfers its leadership, if another replica has free space. */
@@ -302,6 +322,7 @@ export class LeaderClient {
 
 const noLeader = 'has no leader right now: nothing was done. Try again in a moment.';
 const diskFull = 'has a full disk: nothing was done. Free some space, or try again later.';
+const logFull = 'has a full log: nothing was done.';
 const unknown =
   'did not report the outcome in time. Retry with the same Idempotency-Key: it never takes effect twice.';
 

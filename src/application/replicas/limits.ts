@@ -29,7 +29,7 @@ export const limits = {
   /** The log's `memberIdMax`, repeated so that reading a list of replicas does not load the log. */
   replicaIdMax: 65_000,
   snapshotChunkBytes: 1024 * 1024,
-  /** A state that is nested more deeply is taken apart for a snapshot, because V8 would run out of stack. */
+  /** A state that is nested more deeply is cut there for a snapshot, because V8 would run out of stack. */
   stateDepthMax: 200,
   /** `replicate` warns of a snapshot of this size, which is near the largest state that the guide allows. */
   stateWarningBytes: 30_000_000,

@@ -34,6 +34,8 @@ export function logRaftEvents(log: Logger): (event: LogEvent | JournalEvent) => 
         return log.error({ error: 'The other replicas have started a new log without this one.' });
       case 'stalled':
         return log.warn({ status: 'stalled', error: event.problem });
+      case 'snapshot-refused':
+        return log.error({ error: event.problem });
       case 'malformed':
         return log.error({ error: `${event.from} sent a malformed message: ${event.what}` });
       case 'doubt-note-failed':

@@ -130,7 +130,7 @@ it('replays a log of 0.10.0 as that release ran it, with a key that it had dropp
 
   // From now on, large results push out only results.
   for (let round = 0; round < 30; round++)
-    await Promise.all(Array.from({ length: 10 }, () => state.propose({})));
+    await Promise.all(Array.from({ length: 10 }, (_, n) => state.propose({}, { key: `${round}.${n}` })));
   await expect(state.propose({ pay: 100, by: 'cy' }, { key: 'last' })).rejects.toMatchObject({
     code: 'already_exists',
     retryable: false,
@@ -141,7 +141,7 @@ it('replays a log of 0.10.0 as that release ran it, with a key that it had dropp
 
 // Seat n was booked with a Date of day n. The bookings of seats 1 and 2 are in a snapshot in parts, and those
 // of 3 to 7 in the journal after it. Those of 3 and 6 had no key.
-it('replays a log of 0.11.0, with the Dates and Sets that JSON changed in its commands and results', async () => {
+it('replays a log of 0.11.0, with the Dates and Sets that JSON has changed', async () => {
   const folder = await folderOfRelease('0.11.0');
   const port = await freePort();
   const { state, status } = await startReplica(theatre, folder, port, [port]);

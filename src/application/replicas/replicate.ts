@@ -3,16 +3,19 @@ import { checkOptions, type ErrorCode, HoldfastError } from '../../foundation/st
 import { currentTraceparent, instanceAt } from '../../network/calls/serving/index.ts';
 import type { LogStatus, Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
-import type { ReplicatedDefinition, StateMachineOutcome } from './json-machine.ts';
+import type { ReplicatedDefinition } from './json-machine.ts';
 import { LeaderClient, type LeaderRequest } from './leader-client.ts';
+import type { StateMachineOutcome } from './machine-outcome.ts';
 import { openLog } from './open.ts';
+import { type JsonOnly, sendableTextOf } from './sendable.ts';
 
 /** Replicated state, usable at any instance: requests are forwarded to the leader, across failovers. */
 export interface Replicated<Command, Result, Query, View> {
   /**
    * Applies a command once, and resolves when it is durable on a majority. A repeat with the same `key` (at
-   * most 64 characters) gets the first result, or `already_exists` if later results have displaced it.
-   * `deadline_exceeded` means that the outcome is unknown.
+   * most 64 characters) gets the first result, and `already_exists` means that the command has run, but its
+   * result is gone or cannot be sent. `deadline_exceeded` means that the outcome is unknown. A command that
+   * JSON would change is refused with `invalid_argument`.
    */
   propose(command: Command, options?: { readonly key?: string | undefined }): Promise<Result>;
   /** Runs `query` on a state that includes every command acknowledged before this call. */
@@ -33,7 +36,7 @@ const resultDropped: StateMachineOutcome = {
 
 /**
  * Replicates state over the instances of a service with Raft. Call it once, in `http`. Rejects with
- * `invalid_argument` if `initial` holds a class instance or a function.
+ * `invalid_argument` if `apply` or `query` is asynchronous, or `initial` is not plain data.
  *
  * @example
  * const counter = await replicate(app, context, {
@@ -45,13 +48,15 @@ const resultDropped: StateMachineOutcome = {
 export async function replicate<State extends object, Command, Result, View, Query = void>(
   app: FastifyInstance,
   context: ServiceContext,
-  definition: ReplicatedDefinition<State, Command, Result, Query, View>,
+  definition: ReplicatedDefinition<State, Command, Result, Query, View> &
+    JsonOnly<Command, 'A command'> &
+    JsonOnly<Result, 'The result of apply'> &
+    JsonOnly<Query, 'A query'> &
+    JsonOnly<View, 'The result of query'>,
 ): Promise<Replicated<Command, Result, Query, View>> {
   const { JsonStateMachine } = await import('./json-machine.ts');
-  const machine = new JsonStateMachine(definition, {
-    warn: (error) => context.log.warn({ error }),
-    error: (error) => context.log.error({ error }),
-  });
+  const { generatedKeyPrefix } = await import('../../storage/replicated-log/index.ts');
+  const machine = new JsonStateMachine(definition, (error) => context.log.warn({ error }));
 
   let client: LeaderClient | undefined;
   const followMembers = ({ members }: LogStatus): void =>
@@ -59,29 +64,7 @@ export async function replicate<State extends object, Command, Result, View, Que
       members.map(({ id, address }) => instanceAt(`${context.name}-${id}`, `http://${address}`)),
     );
   const log = await openLog(app, context, { machine, onStatus: followMembers });
-
-  const guard = { onRequest: context.requireKey };
-  app.post<{ Body: { command: Command; key: string } }>(path, guard, async ({ body }, reply) => {
-    const command = Buffer.from(JSON.stringify([body.command]));
-    const proposed = await new Promise<Proposed>((done) =>
-      log.propose(command, done, body.key, currentTraceparent()),
-    );
-
-    if (proposed.kind === 'applied')
-      return reply.type('application/json').send(Buffer.from(proposed.result));
-    if (proposed.kind === 'result-dropped') return resultDropped;
-    return refuse(reply, log, proposed.kind === 'refused' ? proposed.why : proposed.kind);
-  });
-
-  const atLeader = async (reply: FastifyReply, respond: () => unknown): Promise<unknown> => {
-    const state = await new Promise<ReadResult>((done) => log.read(done));
-    return state === 'ready' ? respond() : refuse(reply, log, state);
-  };
-
-  app.get(path, guard, (_request, reply) => atLeader(reply, () => ({})));
-  app.put<{ Body: { query: Query } }>(path, guard, ({ body }, reply) =>
-    atLeader(reply, () => machine.query(body.query)),
-  );
+  addMachineRoutes(app, context, log, (query) => machine.query(query as Query));
 
   client = new LeaderClient(context, { label: context.name, checkPath: path });
   followMembers(log.status());
@@ -98,23 +81,68 @@ export async function replicate<State extends object, Command, Result, View, Que
     });
   };
 
-  const newKey = (): string => Buffer.from(context.host.random.bytes(16)).toString('hex');
+  // A command without a key gets one, because it is sent again after a failover.
+  const newKey = (): string =>
+    generatedKeyPrefix + Buffer.from(context.host.random.bytes(16)).toString('hex');
   return {
     async propose(command, options = {}) {
       checkOptions('propose()', options, { key: true }, 'internal');
-      return send({ method: 'POST', path, json: { command, key: options.key || newKey() } });
+      const json = { command: sendableCopyOf(command, 'command'), key: options.key || newKey() };
+      return send({ method: 'POST', path, json });
     },
-    read: (query) => send({ method: 'PUT', path, json: { query } }),
+    read: async (query) => send({ method: 'PUT', path, json: { query: sendableCopyOf(query, 'query') } }),
   };
 }
 
-/** Refuses a request with the status and body that `LeaderClient` understands: 507 or 421. */
-function refuse(
+/** Adds the routes at which the leader takes the commands and queries of all instances. */
+function addMachineRoutes(
+  app: FastifyInstance,
+  context: ServiceContext,
+  log: ReplicatedLog,
+  query: (query: unknown) => string,
+): void {
+  const guard = { onRequest: context.requireKey };
+  app.post<{ Body: { command: unknown; key: string } }>(path, guard, async ({ body }, reply) => {
+    // JSON would turn `[undefined]` into `[null]`.
+    const command = Buffer.from(JSON.stringify(body.command === undefined ? [] : [body.command]));
+    const proposed = await new Promise<Proposed>((done) =>
+      log.propose(command, done, body.key, currentTraceparent()),
+    );
+
+    if (proposed.kind === 'applied')
+      return reply.type('application/json').send(Buffer.from(proposed.result));
+    if (proposed.kind === 'result-dropped') return resultDropped;
+    if (proposed.kind !== 'refused') return redirect(reply, log, proposed.kind);
+    if (proposed.why === 'busy') return redirect(reply, log, proposed.why);
+    return reply.code(507).send({ problem: proposed.problem });
+  });
+
+  const atLeader = async (reply: FastifyReply, respond: () => unknown): Promise<unknown> => {
+    const state = await new Promise<ReadResult>((done) => log.read(done));
+    return state === 'ready' ? respond() : redirect(reply, log, state);
+  };
+
+  app.get(path, guard, (_request, reply) => atLeader(reply, () => ({})));
+  app.put<{ Body: { query: unknown } }>(path, guard, ({ body }, reply) =>
+    atLeader(reply, () => query(body.query)),
+  );
+}
+
+/** Returns a copy, because the caller may change the value while its request waits for a leader. */
+function sendableCopyOf(value: unknown, name: 'command' | 'query'): unknown {
+  const text = sendableTextOf(
+    value,
+    (reason) => new HoldfastError('invalid_argument', `The ${name} ${reason}`),
+  );
+  return text === undefined ? undefined : JSON.parse(text);
+}
+
+/** Refuses a request with the 421 that makes `LeaderClient` try again, at the leader if one is known. */
+function redirect(
   reply: FastifyReply,
   log: ReplicatedLog,
-  why: 'not-leader' | 'unknown' | 'busy' | 'full',
+  why: 'not-leader' | 'unknown' | 'busy',
 ): FastifyReply {
-  if (why === 'full') return reply.code(507).send({});
   const leader = why === 'busy' ? null : (log.status().leader ?? null);
   return reply.code(421).send({ leader, may_have_executed: why === 'unknown' });
 }

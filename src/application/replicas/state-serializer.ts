@@ -3,6 +3,7 @@
 
 import { DefaultDeserializer, DefaultSerializer } from 'node:v8';
 import { isMarkedAsUntransferable } from 'node:worker_threads';
+import { MalformedBytes } from '../../foundation/std/index.ts';
 
 type StoredView = [className: string, buffer: ArrayBufferLike, byteOffset: number, length: number];
 type ViewClass = new (buffer: ArrayBufferLike, byteOffset: number, length: number) => ArrayBufferView;
@@ -40,6 +41,14 @@ export function serializeState(value: unknown): Buffer {
 
 export function deserializeState(bytes: Buffer): unknown {
   const deserializer = new StateDeserializer(bytes);
-  deserializer.readHeader();
+  try {
+    deserializer.readHeader();
+  } catch {
+    // The header is only the version of V8's format, and V8 reads every earlier one.
+    throw new MalformedBytes(
+      `A later major version of Node wrote the snapshot, and Node ${process.versions.node} cannot read it. ` +
+        'Run all replicas on that later Node.',
+    );
+  }
   return deserializer.readValue();
 }

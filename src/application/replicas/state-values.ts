@@ -1,6 +1,6 @@
 // Which values a snapshot of replicated state keeps as they are.
 
-import { types } from 'node:util';
+import { inspect, types } from 'node:util';
 
 const containerPrototypes: ReadonlySet<unknown> = new Set(
   [Object, Array, Set, Map].map(({ prototype }) => prototype),
@@ -36,9 +36,12 @@ export function kindOf(value: unknown): ValueKind {
   return leafPrototypes.has(prototype) ? 'leaf' : 'instance';
 }
 
-/** Names a value that a snapshot changes: `function`, `symbol`, or its class. */
+/** Names a value that a snapshot changes, such as `function`, `NaN`, or its class. */
 export function nameOfKind(value: unknown): string {
+  if (typeof value === 'number') return inspect(value);
   if (typeof value !== 'object') return typeof value;
   if (types.isProxy(value)) return 'Proxy';
-  return Object.getPrototypeOf(value)?.constructor?.name || 'class instance';
+
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === null ? 'no prototype' : prototype.constructor?.name || 'class instance';
 }

@@ -11,6 +11,6 @@ export {
   openJournal,
   type Recovered,
 } from './open.ts';
-export { type JournalBeginning, peekJournal } from './peek.ts';
+export { type JournalBeginning, journalPayloadsOf, peekJournal } from './peek.ts';
 export type { Replay } from './recovery/recover.ts';
 export type { SnapshotSource } from './snapshot-writer.ts';

@@ -40,13 +40,16 @@ function* readBeginning(disk: Disk, folder: string): DiskCoroutine<JournalBeginn
 function* readFirstPayloads(disk: Disk, path: string): DiskCoroutine<Uint8Array[]> {
   const file = yield* awaitDiskOperation<DiskFile>((done) => disk.open(path, { create: false }, done));
   try {
-    return wholePayloadsOf(yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, peekBytes, done)));
+    return journalPayloadsOf(
+      yield* awaitDiskOperation<Uint8Array>((done) => file.read(0, peekBytes, done)),
+    );
   } finally {
     yield* tryDiskOperation<void>((done) => file.close(done));
   }
 }
 
-function wholePayloadsOf(bytes: Uint8Array): Uint8Array[] {
+/** @internal Returns the whole payloads in a segment or a snapshot, or in its beginning, unverified. */
+export function journalPayloadsOf(bytes: Uint8Array): Uint8Array[] {
   const view = dataViewOf(bytes);
   const payloads: Uint8Array[] = [];
   let offset = headerBlockBytes;

@@ -90,7 +90,10 @@ export const limits = {
   proposalsMax: 8_192,
   proposalBytesMax: 32 * 1024 * 1024,
   readsMax: 8_192,
-  /** Maximum keys that are remembered, so that a repeated proposal is applied once. */
+  /**
+   * Maximum keys that are remembered, so that a repeated proposal is applied once. This limit and the next
+   * apply to generated keys and to all others separately.
+   */
   requestsMax: 65_536,
   /** Maximum size of the results that are remembered with those keys. */
   requestBytesMax: 16 * 1024 * 1024,
@@ -114,6 +117,12 @@ export const limits = {
    */
   journalBytesMin: 4 * 1024 * 1024,
   shortenRetryMs: 5_000,
+  /** While the state machine can make no snapshot, commands are refused at this size of the entries. */
+  uncompactedBytesMax: 64 * 1024 * 1024,
+  /** Between snapshots, a changed state is checked at most this often. */
+  stateCheckMsMin: 1_000,
+  /** A check is followed by a pause this many times as long, which bounds its share of the CPU. */
+  stateCheckSpacing: 200,
   snapshotChunkBytesMax: 1024 * 1024 + 64,
   /** Maximum size of a snapshot received from the leader. It is held in memory until it is complete. */
   snapshotBytesMax: 1024 * 1024 * 1024,
@@ -132,6 +141,7 @@ export type LogBuffers = {
     | 'trailingEntriesMax'
     | 'trailingBytesMax'
     | 'journalBytesMin'
+    | 'uncompactedBytesMax'
     | 'requestsMax'
     | 'requestBytesMax']: number;
 };

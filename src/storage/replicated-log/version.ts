@@ -8,11 +8,13 @@ import { type ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 export const logVersions = {
   /** The last version that 0.10.0 knows. The byte limit of the deduplication table evicts whole keys. */
   first: 1,
-  /** That limit drops only results, and `replicate` writes its snapshots with `v8.serialize`. */
+  /** That of 0.11.0. The limit drops only results, and `replicate` writes snapshots with `v8.serialize`. */
   keptKeys: 2,
+  /** Generated keys push out no others, and `replicate` refuses a result that JSON would change. */
+  separateKeys: 3,
 } as const;
 
-export const latestLogVersion: number = logVersions.keptKeys;
+export const latestLogVersion: number = logVersions.separateKeys;
 
 export function readLogVersion(reader: ByteReader): number {
   const version = reader.varint();

@@ -77,6 +77,8 @@ export type ReplicaEffect =
    * journal in a side folder.
    */
   | { readonly type: 'diverged'; readonly index: number }
+  /** The state machine cannot read the leader's snapshot. The driver must stop the replica. */
+  | { readonly type: 'unreadable-snapshot'; readonly why: string }
   /** Recovery is complete, so the driver removes the recovery marker, and confirms with `doubt-cleared`. */
   | { readonly type: 'clear-doubt' }
   /** The role, term, leader, membership or readiness has changed. */

@@ -330,7 +330,14 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   #install({ from, received }: Extract<ReplicaEvent, { type: 'snapshot-received' }>): void {
     if (!this.#recovery.hasRejoined || !this.#peers.accepts(from, 'append')) return;
     const leader = { id: received.head.id, address: from };
-    if (this.#addresses.admit(leader)) this.#raft.receiveSnapshot(leader, received);
+    if (!this.#addresses.admit(leader)) return;
+
+    try {
+      this.#raft.receiveSnapshot(leader, received);
+    } catch (error) {
+      if (!(error instanceof MalformedBytes)) throw error;
+      this.#outbox.push({ type: 'unreadable-snapshot', why: error.message });
+    }
   }
 
   /** Entries covered by a snapshot are kept in memory only for followers that lag slightly. */

@@ -27,7 +27,8 @@ import { decodeRaftJournalRecord } from '../records.ts';
 import { SnapshotReader } from '../snapshot.ts';
 import { findNeighbouringLog } from './neighbours.ts';
 import { PendingRecoveryMarkerFile } from './recovery-marker.ts';
-import { type LogEvent, type LogStatus, ReplicatedLog } from './replicated-log.ts';
+import { ReplicatedLog } from './replicated-log.ts';
+import type { LogEvent, LogStatus } from './status.ts';
 
 export interface ReplicatedLogOptions {
   readonly host: Host;
@@ -246,6 +247,8 @@ class Opening {
       traces: new MessageTraces('log append', handleTraced),
       onStatus,
       onDiverged: (index) => this.#onDiverged(index),
+      onUnreadableSnapshot: (why) =>
+        this.#options.fatal(`The leader's snapshot cannot be read: ${why}`, "Start the leader's version."),
       observe,
     });
     this.#log = log;

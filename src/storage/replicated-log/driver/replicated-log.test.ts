@@ -116,7 +116,7 @@ describe('an in-memory log', () => {
   });
 
   it('an in-memory log discards old entries', () => {
-    const log = { folder: undefined, buffers: { trailingEntriesMax: 10 } };
+    const log = { folder: undefined, buffers: { journalBytesMin: 100, trailingEntriesMax: 10 } };
     const cluster = RaftTestCluster.ready(1, { log });
     for (let at = 0; at < 30; at++) cluster.propose('n1', 'x');
     cluster.simulation.runFor(1_000);

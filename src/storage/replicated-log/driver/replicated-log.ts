@@ -1,69 +1,17 @@
 import type { Connection, ConnectionHandlers, Host, Timer } from '../../../foundation/host/index.ts';
 import { drive, HoldfastError, type Observe } from '../../../foundation/std/index.ts';
-import type { LinkEvent, MessageTraces } from '../../../network/link/index.ts';
+import type { MessageTraces } from '../../../network/link/index.ts';
 import { AppendQueue, type Journal } from '../../journal/index.ts';
-import type {
-  DiskIntegrityState,
-  RecoveryTarget,
-  ReplicaEffect,
-  ReplicaEvent,
-  Report,
-} from '../core/events.ts';
+import type { DiskIntegrityState, RecoveryTarget, ReplicaEffect, ReplicaEvent } from '../core/events.ts';
 import type { Change, ChangeResult, ProposalResult, ReadResult } from '../core/raft/effects.ts';
-import type { Member, Seat } from '../core/raft/entry.ts';
 import type { Replica } from '../core/replica.ts';
 import { type CommandLabels, describeLogChange, notedStateOf } from '../describe-state.ts';
 import { type LogBuffers, limits } from '../limits.ts';
-import { createSnapshotSource } from '../snapshot.ts';
 import { PeerLinks, type UntimestampedReplicaEvent } from './peers.ts';
 import type { PendingRecoveryMarkerFile } from './recovery-marker.ts';
+import { MemorySnapshotStore, type SnapshotStore } from './snapshot-store.ts';
 import { SnapshotScheduler } from './snapshots.ts';
-
-/** The events that the log reports to its observer. */
-export type LogEvent =
-  | Report
-  /** Reported once a second, if something has changed. */
-  | { readonly type: 'progress'; readonly status: LogStatus; readonly lags: readonly FollowerLag[] }
-  /** The status has had this `problem` for some seconds. Repeated once a minute. */
-  | { readonly type: 'stalled'; readonly problem: string }
-  | { readonly type: 'link'; readonly event: LinkEvent }
-  | { readonly type: 'snapshot-failed'; readonly message: string }
-  | { readonly type: 'doubt-note-failed'; readonly message: string };
-
-/** The number of the leader's entries that a follower is not known to have. Only the leader reports it. */
-export interface FollowerLag {
-  readonly id: number;
-  readonly entries: number;
-}
-
-export interface LogStatus {
-  readonly id: number;
-  readonly role: 'follower' | 'candidate' | 'leader';
-  /** True for a leader whose state machine has everything that was ever committed. */
-  readonly isLeading: boolean;
-  readonly term: number;
-  readonly leader: Member | undefined;
-  /** False if `leader` has fallen silent. A replica that cannot campaign still names its last one. */
-  readonly hasLeader?: boolean;
-  /** The last entry that is committed and has taken effect. */
-  readonly applied: number;
-  /** The index of the last entry in this replica's log. */
-  readonly last: number;
-  readonly members: readonly Seat[];
-  /** False if this replica knows that it was removed, or never added. */
-  readonly isMember?: boolean;
-  /**
-   * False while this replica is not a voter, an empty or damaged disk lacks its copy of the log, or a flush
-   * is overdue. `problem` says which.
-   */
-  readonly isReady?: boolean;
-  /** False while this replica can store no vote or entry: its disk is full or hangs, or it is recovering. */
-  readonly canWrite?: boolean;
-  /** The id of the log, once this replica is bound to it. */
-  readonly logId?: string;
-  /** Why this replica has no leader or takes no part, and what to do. Absent if all is well. */
-  readonly problem?: string;
-}
+import type { LogEvent, LogStatus } from './status.ts';
 
 export type Proposed = ProposalResult;
 
@@ -87,6 +35,8 @@ export interface ReplicatedLogDependencies {
   readonly observe: Observe<LogEvent>;
   /** Called once the log has closed itself, because its leader contradicts the applied entry at `index`. */
   readonly onDiverged?: (index: number) => void;
+  /** Called once the log has closed itself, because it cannot catch up with its leader. */
+  readonly onUnreadableSnapshot?: (why: string) => void;
 }
 
 /** A running replica of the log: its Raft state machine, journal, peer connections and clock. */
@@ -95,7 +45,8 @@ export class ReplicatedLog {
   readonly #replica: Replica;
   readonly #appends: AppendQueue;
   readonly #peers: PeerLinks;
-  readonly #snapshots: SnapshotScheduler | undefined;
+  readonly #snapshotStore: SnapshotStore;
+  readonly #snapshots: SnapshotScheduler;
   readonly #step: (event: ReplicaEvent) => void;
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
@@ -105,7 +56,7 @@ export class ReplicatedLog {
   #stall: { readonly problem: string; reportAtMs: number } | undefined;
   #isFlushDue = false;
   #isClosed = false;
-  #hasDiverged = false;
+  #hasFailed = false;
 
   constructor(parts: ReplicatedLogDependencies) {
     this.#parts = parts;
@@ -119,7 +70,8 @@ export class ReplicatedLog {
       onDurable: (records) => dispatch({ type: 'durable', records }),
       onRefusing: (refusing) => dispatch({ type: 'disk', refusing }),
     });
-    if (journal !== undefined) this.#snapshots = new SnapshotScheduler(parts, journal, dispatch);
+    this.#snapshotStore = journal ?? new MemorySnapshotStore(host.clock);
+    this.#snapshots = new SnapshotScheduler(parts, this.#snapshotStore, dispatch);
     this.#peers = new PeerLinks({
       ...parts,
       dispatch,
@@ -142,7 +94,8 @@ export class ReplicatedLog {
   }
 
   status(): LogStatus {
-    const { state, applied, role, isLeading, leader, hasLeader, isMember, problem } = this.#replica;
+    const { state, applied, role, isLeading, leader, hasLeader, isMember } = this.#replica;
+    const problem = this.#problem;
     const { boundId } = state.identity;
     return {
       id: state.id,
@@ -176,6 +129,13 @@ export class ReplicatedLog {
         `and a request ${requestCharactersMax} characters.`;
       throw new HoldfastError('invalid_argument', text);
     }
+
+    const problem = this.#snapshots.guard.refusal;
+    if (problem !== undefined && this.#replica.role === 'leader') {
+      done({ kind: 'refused', why: 'full', problem });
+      return;
+    }
+
     this.#parts.traces.begin(traceparent);
     this.#dispatch({ type: 'propose', proposal: { command, request, requester: done } });
     this.#flushSoon();
@@ -220,6 +180,10 @@ export class ReplicatedLog {
     this.#peers.close(() => (journal === undefined ? done() : journal.close(done)));
   }
 
+  get #problem(): string | undefined {
+    return this.#replica.problem ?? this.#snapshots.guard.problem;
+  }
+
   #dispatch(event: UntimestampedReplicaEvent): void {
     if (this.#isClosed) return;
     this.#step({ ...event, nowMs: this.#parts.host.clock.nowMs() } as ReplicaEvent);
@@ -227,10 +191,12 @@ export class ReplicatedLog {
   }
 
   #run(effect: ReplicaEffect): void {
-    if (this.#hasDiverged) return;
+    if (this.#hasFailed) return;
     switch (effect.type) {
       case 'append':
         this.#appends.append(effect.record);
+        if (this.#snapshotStore instanceof MemorySnapshotStore)
+          this.#snapshotStore.bytesSinceSnapshot += effect.record.byteLength;
         break;
       case 'send':
         this.#peers.send(effect.to, effect.kind, effect.payload);
@@ -239,15 +205,18 @@ export class ReplicatedLog {
         this.#sendSnapshot(effect.to, effect.term);
         break;
       case 'save-snapshot':
-        if (this.#snapshots === undefined) this.#later({ type: 'snapshot-saved' });
-        else this.#snapshots.save();
+        this.#snapshots.save();
         break;
       case 'note-doubt':
         this.#changeMarker('doubt-noted', (marker, done) => marker.write(effect.target, done));
         break;
       case 'diverged':
-        this.#hasDiverged = true;
+        this.#hasFailed = true;
         this.close(() => this.#parts.onDiverged?.(effect.index));
+        break;
+      case 'unreadable-snapshot':
+        this.#hasFailed = true;
+        this.close(() => this.#parts.onUnreadableSnapshot?.(effect.why));
         break;
       case 'clear-doubt':
         this.#changeMarker('doubt-cleared', (marker, done) => marker.clear(done));
@@ -272,15 +241,14 @@ export class ReplicatedLog {
   }
 
   #sendSnapshot(to: string, term: number): void {
-    const send = (next: () => Uint8Array | undefined): void => {
+    this.#snapshots.readForFollower((next) => {
       // A replica that has stepped down during the read has nothing to send.
       const isStillLeader = this.#replica.role === 'leader' && this.#replica.state.term === term;
-      if (isStillLeader && !this.#isClosed) this.#peers.sendSnapshot(to, term, next);
-    };
+      if (!isStillLeader || this.#isClosed) return;
 
-    if (this.#snapshots === undefined)
-      send(createSnapshotSource(this.#replica, this.#parts.buffers, false));
-    else this.#snapshots.readForFollower(send);
+      if (next === undefined) this.#later({ type: 'snapshot-sent', to }, limits.shortenRetryMs);
+      else this.#peers.sendSnapshot(to, term, next);
+    });
   }
 
   /**
@@ -296,8 +264,8 @@ export class ReplicatedLog {
     });
   }
 
-  #later(event: UntimestampedReplicaEvent): void {
-    this.#parts.host.clock.setTimer(0, () => this.#dispatch(event));
+  #later(event: UntimestampedReplicaEvent, delayMs = 0): void {
+    this.#parts.host.clock.setTimer(delayMs, () => this.#dispatch(event));
   }
 
   #arm(): void {
@@ -311,9 +279,7 @@ export class ReplicatedLog {
       this.#dispatch({ type: 'wake' });
       // A recovery queries other replicas as it learns of them.
       if (!this.#isClosed) this.#keepLinks();
-      if (this.#snapshots !== undefined) this.#snapshots.whenDue();
-      // Without a journal, entries can be dropped without taking a snapshot.
-      else this.#dispatch({ type: 'shortened', index: this.#replica.applied.index });
+      this.#snapshots.whenDue();
     });
   }
 
@@ -335,7 +301,7 @@ export class ReplicatedLog {
   }
 
   #reportStall(): void {
-    const { problem } = this.#replica;
+    const problem = this.#problem;
     if (problem === undefined) {
       this.#stall = undefined;
       return;

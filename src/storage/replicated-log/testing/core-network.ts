@@ -57,8 +57,8 @@ export class ManuallySteppedRaftNetwork {
   readonly reports: (Report & { readonly at: string })[] = [];
   readonly answers = new Map<RequestCorrelationHandle, ProposalResult | ReadResult | ChangeResult>();
   readonly buffers: LogBuffers;
-  /** The replicas that announce no log version, like those of 0.10.0. */
-  readonly olderReplicas = new Set<string>();
+  /** The replicas that announce an earlier log version, with that version. 0.10.0 announces 0. */
+  readonly olderReplicas = new Map<string, number>();
   readonly #options: ManuallySteppedRaftOptions;
   readonly #disks = new Map<string, InMemoryReplicaJournal>();
   readonly #incarnations = new Map<string, Incarnation>();
@@ -326,9 +326,10 @@ export class ManuallySteppedRaftNetwork {
 
         const parcel = { type: 'message', from: at, to, kind, payload } as const;
         const { sender, message } = decodeRaftMessage(kind, payload);
+        const mark = this.olderReplicas.get(at);
         if (identityAnnouncedBy(message) === undefined) this.parcels.push(parcel);
-        else if (!this.olderReplicas.has(at)) this.deliver(parcel);
-        else this.deliver({ ...parcel, payload: encodeRaftMessage(message, { ...sender, mark: 0 }) });
+        else if (mark === undefined) this.deliver(parcel);
+        else this.deliver({ ...parcel, payload: encodeRaftMessage(message, { ...sender, mark }) });
         break;
       }
       case 'send-snapshot':

@@ -18,6 +18,12 @@ export class ListStateMachine implements StateMachine {
     };
   }
 
+  /** The text `!unstorable` prevents snapshots, until another text that begins with `!` follows it. */
+  snapshotProblem(): string | undefined {
+    const marker = this.texts.findLast((text) => text.startsWith('!'));
+    return marker === '!unstorable' ? 'The list is unstorable.' : undefined;
+  }
+
   restore(chunks: readonly Uint8Array[]): void {
     this.texts = chunks.map((chunk) => Buffer.from(chunk).toString());
   }

@@ -19,24 +19,29 @@ export function dueIdentityEntry(context: AdditionsContext): LogEntry | undefine
   if (state.identity.logId !== undefined) return undefined;
 
   const { term, membership } = state;
-  return mayRaiseVersion(context)
-    ? versionRaftEntry(term, membership.seats, latestLogVersion, newLogId())
-    : identityRaftEntry(term, membership.seats, newLogId());
+  const version = dueVersionOf(context);
+  return version === undefined
+    ? identityRaftEntry(term, membership.seats, newLogId())
+    : versionRaftEntry(term, membership.seats, version, newLogId());
 }
 
 /** Returns the entry that raises the version, if it is due. Call it once the members are committed. */
 export function dueVersionEntry(context: AdditionsContext): LogEntry | undefined {
-  if (!mayRaiseVersion(context)) return undefined;
+  const version = dueVersionOf(context);
+  if (version === undefined) return undefined;
 
   const { term, membership } = context.state;
-  return versionRaftEntry(term, membership.seats, latestLogVersion, undefined);
+  return versionRaftEntry(term, membership.seats, version, undefined);
 }
 
-/** Every member must be able to read the entry, a learner too. */
-function mayRaiseVersion({ state, applied, peers }: AdditionsContext): boolean {
-  if (applied.version >= latestLogVersion) return false;
+/** Returns the latest version that every member knows, a learner too, if the log has an earlier one. */
+function dueVersionOf({ state, applied, peers }: AdditionsContext): number | undefined {
+  if (applied.version >= latestLogVersion) return undefined;
 
-  return state.membership.seats.every(
-    ({ id, address }) => id === state.id || peers.knowsVersion(address, latestLogVersion),
+  const others = state.membership.seats.filter(({ id }) => id !== state.id);
+  const version = Math.min(
+    latestLogVersion,
+    ...others.map(({ address }) => peers.latestVersionOf(address)),
   );
+  return version > applied.version ? version : undefined;
 }

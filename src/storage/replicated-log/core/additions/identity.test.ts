@@ -46,7 +46,7 @@ it('the formats of an id do not change', () => {
 
 it('a removed leader of a log of 0.10.0 can stand again after a second restart', () => {
   const network = new ManuallySteppedRaftNetwork(['r1', 'r2']);
-  network.olderReplicas.add('r1');
+  network.olderReplicas.set('r1', 0);
   for (const address of network.addresses) network.start(address);
   network.settle();
   network.elect('r2');

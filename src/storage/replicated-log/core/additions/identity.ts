@@ -58,8 +58,9 @@ export class PeerIdentities {
     this.#announced.delete(address);
   }
 
-  knowsVersion(address: string, version: number): boolean {
-    return (this.#versions.get(address) ?? 0) >= version;
+  /** Returns 0 for a peer that has announced no version. */
+  latestVersionOf(address: string): number {
+    return this.#versions.get(address) ?? 0;
   }
 
   logIdOf(address: string): number | undefined {

@@ -3,7 +3,7 @@ import { limits } from '../../limits.ts';
 import { commandRaftEntry } from '../../wire.ts';
 import type { ProposalResult, RaftProposal, RequestCorrelationHandle } from './effects.ts';
 import type { RaftContext } from './hooks.ts';
-import type { AppliedCommand } from './requests.ts';
+import type { AppliedCommand } from './latest-requests.ts';
 
 /** The commands that a leader has appended, and whose clients wait until they are applied (5.3). */
 export class PendingCommands {

@@ -33,7 +33,8 @@ export type ProposalResult =
   | { readonly kind: 'result-dropped'; readonly index: number }
   | { readonly kind: 'not-leader'; readonly leader: Member | undefined }
   | { readonly kind: 'unknown' }
-  | { readonly kind: 'refused'; readonly why: 'busy' | 'full' };
+  /** With a `problem`, it is the log that is full, because the state machine can make no snapshot. */
+  | { readonly kind: 'refused'; readonly why: 'busy' | 'full'; readonly problem?: string };
 
 export type ReadResult = 'ready' | 'not-leader' | 'busy';
 

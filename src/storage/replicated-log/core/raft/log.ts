@@ -37,6 +37,11 @@ export class InMemoryLog {
     return this.#base.index + this.#entries.length - this.#dropped;
   }
 
+  /** The size of the entries after the base. */
+  get bytes(): number {
+    return this.#bytes - this.#droppedBytes;
+  }
+
   /** Returns undefined for an index before the base or after the end. */
   termAt(index: number): number | undefined {
     if (index === this.#base.index) return this.#base.term;
@@ -90,7 +95,7 @@ export class InMemoryLog {
   /** The index up to which entries must be dropped for the rest to fit these limits. */
   beyond(entriesMax: number, bytesMax: number): number {
     let index = Math.max(this.#base.index, this.lastIndex - entriesMax);
-    let bytes = this.#bytes - this.#droppedBytes;
+    let { bytes } = this;
     for (let at = this.#base.index + 1; bytes > bytesMax && at <= this.lastIndex; at++) {
       bytes -= this.entryAt(at)?.encoded.byteLength ?? 0;
       index = Math.max(index, at);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { forEachSeed, randomText } from '../../../../foundation/std/testing/index.ts';
 import { limits } from '../../limits.ts';
 import { collectChunks } from '../../testing/core-disk.ts';
-import { DeduplicationTable } from './requests.ts';
+import { DeduplicationTable, generatedKeyPrefix } from './requests.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
@@ -12,6 +12,21 @@ function textOf(requests: DeduplicationTable, request: string): string | undefin
 }
 
 describe('the request deduplication table', () => {
+  it('holds only the bytes of a result, also after a restore', () => {
+    const [requests, restored] = [new DeduplicationTable(2), new DeduplicationTable(2)];
+    requests.keep('a', 1, bytes('pooled'));
+    restored.restore(collectChunks(requests.snapshot()));
+    for (const each of [requests, restored]) expect(each.resultOf('a').result.buffer.byteLength).toBe(6);
+  });
+
+  it('drops no result of a chosen key for those of generated keys', () => {
+    const requests = new DeduplicationTable(10, 10);
+    requests.setVersion(3);
+    requests.keep('a', 1, bytes('first'));
+    for (const index of [2, 3]) requests.keep(generatedKeyPrefix + index, index, bytes('ten bytes.'));
+    expect(textOf(requests, 'a')).toBe('1 first');
+  });
+
   it('evicts the oldest request at its entry limit', () => {
     const requests = new DeduplicationTable(2);
     for (const [at, name] of ['a', 'b', 'c'].entries()) requests.keep(name, at, bytes(name));

@@ -1,71 +1,56 @@
 import { ByteReader, ByteWriter, must } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
+import { logVersions } from '../../version.ts';
+import { type AppliedCommand, LatestRequests } from './latest-requests.ts';
 
-/**
- * The index at which a command was applied, and its result. A repeated proposal gets the index and result of
- * the first proposal.
- */
-export interface AppliedCommand {
-  readonly index: number;
-  /** Undefined for a repeat whose first result has been dropped. */
-  readonly result: Uint8Array | undefined;
-}
+/** @internal Begins a key that was generated for the retries of one call, because its caller gave none. */
+export const generatedKeyPrefix = '\0call:';
 
 /** In a snapshot, this length stands for a dropped result. No result is as long. */
 const droppedLength = 2 ** 20;
 
 /**
  * Results by idempotency key, so that a repeated proposal takes effect once and gets the first result (Raft,
- * 8; thesis, 6.3). The table is part of the replicated state, and is changed only by log entries. It keeps
- * the latest keys, and as many of the latest results as fit its byte limit.
+ * 8; thesis, 6.3). The table is part of the replicated state, and is changed only by log entries. Generated
+ * keys have limits of their own, so that they push out no key or result that a caller can ask for again.
  */
 export class DeduplicationTable {
-  /** Whether a key stays when its result is dropped. The log's version decides that. */
-  keepsKeys = false;
-  readonly #requestsMax: number;
-  readonly #bytesMax: number;
-  /** The index at which each key was applied, oldest first. */
-  readonly #indexes = new Map<string, number>();
-  /** The results of the latest of those keys, oldest first. */
-  readonly #results = new Map<string, Uint8Array>();
-  #bytes = 0;
+  readonly #chosen: LatestRequests;
+  readonly #generated: LatestRequests;
+  #separatesKeys = false;
 
   constructor(requestsMax: number, bytesMax: number = limits.requestBytesMax) {
-    this.#requestsMax = requestsMax;
-    this.#bytesMax = bytesMax;
+    this.#chosen = new LatestRequests(requestsMax, bytesMax);
+    this.#generated = new LatestRequests(requestsMax, bytesMax);
+  }
+
+  /** Follows the rules of this version of the log from now on. */
+  setVersion(version: number): void {
+    this.#chosen.keepsKeys = version >= logVersions.keptKeys;
+    this.#generated.keepsKeys = true;
+
+    const separatesKeys = version >= logVersions.separateKeys;
+    if (separatesKeys === this.#separatesKeys) return;
+    this.#separatesKeys = separatesKeys;
+
+    // The known keys move too, because a replica that restores a later snapshot sorts them by the new rule.
+    const known = this.#chosen.list();
+    this.#chosen.clear();
+    for (const { request, index, result } of known) this.keep(request, index, result);
   }
 
   resultOf(request: string): AppliedCommand | undefined {
-    const index = this.#indexes.get(request);
-    return index === undefined ? undefined : { index, result: this.#results.get(request) };
+    return this.#placeOf(request).resultOf(request);
   }
 
+  /** Remembers a key with a copy of its result. */
   keep(request: string, index: number, result: Uint8Array | undefined): void {
-    this.#dropResult(request);
-    this.#indexes.set(request, index);
-    if (result !== undefined) this.#results.set(request, result);
-    this.#bytes += result?.byteLength ?? 0;
-
-    if (this.#indexes.size > this.#requestsMax) {
-      const oldest = oldestKeyOf(this.#indexes);
-      this.#indexes.delete(oldest);
-      this.#dropResult(oldest);
-    }
-
-    while (this.#bytes > this.#bytesMax) {
-      const oldest = oldestKeyOf(this.#results);
-      this.#dropResult(oldest);
-      if (!this.keepsKeys) this.#indexes.delete(oldest);
-    }
+    this.#placeOf(request).keep(request, index, result);
   }
 
   /** Captures the remembered requests now, to be read in chunks later. */
   snapshot(): () => Uint8Array | undefined {
-    const kept = [...this.#indexes].map(([request, index]) => ({
-      request,
-      index,
-      result: this.#results.get(request),
-    }));
+    const kept = [...this.#chosen.list(), ...this.#generated.list()];
     const writer = new ByteWriter();
     let at = 0;
     return () => {
@@ -82,12 +67,10 @@ export class DeduplicationTable {
   }
 
   restore(chunks: readonly Uint8Array[]): void {
-    this.#indexes.clear();
-    this.#results.clear();
-    this.#bytes = 0;
+    this.#chosen.clear();
+    this.#generated.clear();
     for (const chunk of chunks) {
-      // Copies the bytes, so that long-lived data does not retain the chunk it arrived in.
-      const reader = new ByteReader(Buffer.copyBytesFrom(chunk));
+      const reader = new ByteReader(chunk);
       while (!reader.done) {
         const request = reader.text();
         const index = reader.varint();
@@ -97,12 +80,7 @@ export class DeduplicationTable {
     }
   }
 
-  #dropResult(request: string): void {
-    this.#bytes -= this.#results.get(request)?.byteLength ?? 0;
-    this.#results.delete(request);
+  #placeOf(request: string): LatestRequests {
+    return this.#separatesKeys && request.startsWith(generatedKeyPrefix) ? this.#generated : this.#chosen;
   }
-}
-
-function oldestKeyOf(map: ReadonlyMap<string, unknown>): string {
-  return must(map.keys().next().value, 'the oldest key');
 }
