@@ -22,6 +22,7 @@ import {
 } from '../../storage/data-folder/index.ts';
 import { limits } from '../limits.ts';
 import { type ArchiveEntry, archiveEntryFromText, archiveEntryOf, tarBytesOf } from './entries.ts';
+import { isLogJournalFile, readStoredLog, type StoredLog } from './stored-logs.ts';
 
 const version = 1;
 const format = 'holdfast-backup';
@@ -52,6 +53,7 @@ export interface VerifiedBackupManifest extends BackupManifest {
   readonly identities: ReadonlyMap<string, DataIdentity>;
   /** The stores that have more than hidden files. */
   readonly filledStores: ReadonlySet<string>;
+  readonly logs: readonly StoredLog[];
 }
 
 /**
@@ -88,6 +90,7 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
   let postgresVersion: string | undefined;
   const identities = new Map<string, DataIdentity>();
   const filledStores = new Set<string>();
+  const logs: StoredLog[] = [];
   try {
     const manifest = await readBackupArchive(file, async (store, stored) => {
       for await (const { path, body } of stored) {
@@ -98,10 +101,11 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
           identities.set(store, (await consumers.json(body)) as DataIdentity);
         else if (isPostgresControlFile(store, path))
           identities.set(store, postgresIdentityOf(await consumers.buffer(body)));
+        else if (isLogJournalFile(path)) logs.push(...(await readStoredLog(store, path, body)));
         else for await (const _ of body);
       }
     });
-    return { ...manifest, postgresVersion, identities, filledStores };
+    return { ...manifest, postgresVersion, identities, filledStores, logs };
   } catch (error) {
     const isCut = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
     const damage = isCut ? 'is truncated' : `is corrupt (${describeError(error)})`;

@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises';
 import { describeError } from '../../foundation/std/index.ts';
 import { commandError } from '../invocation.ts';
 import { type VerifiedBackupManifest, verifyBackupArchive } from './archive.ts';
+import { serviceWithNewLog } from './stored-logs.ts';
 
 const remedy = 'move that file away, or choose another name.';
 
@@ -39,10 +40,13 @@ export function checkSameData(
     if (before !== undefined) return before.id === now?.id;
     return replaced.project === next.project && now?.isInherited !== false;
   };
-  if (replaced.kind === next.kind && stores.every(isSame)) return;
+  const refusal = (what: string): Error =>
+    commandError(
+      `${file} is a backup of ${what}, made at ${replaced.createdAt}. ` +
+        `If your data was lost, restore that backup, or else ${remedy}`,
+    );
+  if (replaced.kind !== next.kind || !stores.every(isSame)) throw refusal('other data');
 
-  throw commandError(
-    `${file} is a backup of other data, made at ${replaced.createdAt}. ` +
-      `If your data was lost, restore that backup, or else ${remedy}`,
-  );
+  const service = serviceWithNewLog(replaced, next);
+  if (service !== undefined) throw refusal(`other data, with another replicated log of ${service}`);
 }
