@@ -1,5 +1,6 @@
 import { defineSystem } from 'holdfast/topology';
-import { buyCommand, listToysCommand, showOrderCommand, toystoreLoadTestCommand } from './commands.ts';
+import { buyCommand } from './buy-command.ts';
+import { listToysCommand, showOrderCommand, toystoreLoadTestCommand } from './commands.ts';
 import { ToystoreApi, toystoreRequestTimeoutMs } from './front-end/contract.ts';
 
 export default defineSystem({

@@ -191,27 +191,103 @@ it('after a reload, Buy repeats a pending purchase with its key although the toy
   expect(await card('Kite').locator('output').textContent()).toBe('');
 });
 
-it('keeps a purchase that was in flight during a reload, beside one of another quantity', async () => {
+it('buys no other quantity until a purchase that was in flight during a reload is dismissed', async () => {
   const keys = [];
   await page.route('**/orders', async (route) => {
     keys.push(route.request().headers()['idempotency-key']);
     if (keys.length > 1) await route.continue();
   });
-  const buy = page.getByRole('button', { name: 'Buy Tux' });
-  await buy.click();
+  const buyTwo = async () => {
+    await page.getByLabel('How many of Tux').fill('2');
+    await page.getByRole('button', { name: 'Buy Tux' }).click();
+  };
+  const notice = card('Tux').getByText('Your purchase of 1 is not confirmed yet.');
+  await page.getByRole('button', { name: 'Buy Tux' }).click();
   await expect.poll(() => keys.length).toBe(1);
 
   await page.reload();
-  await page.getByLabel('How many of Tux').fill('2');
-  await buy.click();
-  await page.locator('#bought').getByText('2 × Tux').waitFor();
+  await buyTwo();
+  await card('Tux').getByText('First repeat your purchase of 1, or dismiss it.').waitFor();
+  await notice.waitFor();
+  expect(keys).toHaveLength(1);
 
-  await page.reload();
-  await card('Tux').getByText('Your purchase of 1 is not confirmed yet.').waitFor();
-  await buy.click();
-  await page.locator('#bought').getByText('1 × Tux').waitFor();
+  await page.getByRole('button', { name: 'Dismiss the purchase of Tux' }).click();
+  await notice.waitFor({ state: 'detached' });
+  await buyTwo();
+  await page.locator('#bought').getByText('2 × Tux').waitFor();
   expect(keys[1]).not.toBe(keys[0]);
-  expect(keys[2]).toBe(keys[0]);
+});
+
+/** Makes the next purchase of the page reach the shop, and loses its response. */
+async function loseNextResponse() {
+  const lose = async (route) => {
+    await route.fetch();
+    await route.abort();
+  };
+  await page.route('**/orders', lose, { times: 1 });
+}
+
+it('repeats a pending purchase in a tab that was already open, and then ends it in both', async () => {
+  const other = await context.newPage();
+  await other.goto(store.frontEnd.url);
+  await other.getByRole('button', { name: 'Buy Tux' }).waitFor();
+  const before = store.orders.orders.length;
+
+  await loseNextResponse();
+  await page.getByLabel('How many of Tux').fill('2');
+  await page.getByRole('button', { name: 'Buy Tux' }).click();
+  await card('Tux').getByText('The shop cannot be reached.').waitFor();
+
+  await other.getByText('Your purchase of 2 is not confirmed yet.').waitFor();
+  await other.getByRole('button', { name: 'Buy Tux' }).click();
+  await other.getByText(`Bought: order ${before}.`).waitFor();
+  await card('Tux').getByText('settled or dismissed in another tab').waitFor();
+  expect(await card('Tux').innerText()).not.toContain('nothing is bought twice');
+  expect(store.orders.orders.slice(before)).toEqual([{ number: before, name: 'Tux', quantity: 2 }]);
+});
+
+it('does not say that nothing was done after a 503 for a purchase whose outcome is unknown', async () => {
+  const before = store.orders.orders.length;
+  const buy = page.getByRole('button', { name: 'Buy Tux' });
+  await loseNextResponse();
+  await buy.click();
+  await card('Tux').getByText('The shop cannot be reached.').waitFor();
+
+  const unavailable = { status: 503, json: { error: { message: 'no leader: nothing was done' } } };
+  await page.route('**/orders', (route) => route.fulfill(unavailable), { times: 1 });
+  await buy.click();
+  await card('Tux').getByText('Your earlier attempt may have succeeded.').waitFor();
+  expect(await card('Tux').innerText()).toContain('Your purchase of 1 is not confirmed yet.');
+  expect(await card('Tux').innerText()).not.toContain('nothing was done');
+
+  await buy.click();
+  await card('Tux').getByText(`Bought: order ${before}.`).waitFor();
+  expect(store.orders.orders).toHaveLength(before + 1);
+});
+
+it('buys beside six hidden tabs, and a tab catches up when it is shown again', async () => {
+  // A headless browser shows all its tabs.
+  const setHidden = (tab, value) =>
+    tab.evaluate(`
+      Object.defineProperty(document, 'hidden', { value: ${value}, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'));`);
+  store.catalog.products.set('Drum', { price: 3, quantity: 50 });
+  await store.catalog.sell('Drum', 0);
+
+  const tabs = [];
+  while (tabs.length < 6) {
+    const tab = await context.newPage();
+    await tab.goto(store.frontEnd.url);
+    await tab.getByRole('button', { name: 'Buy Drum' }).waitFor();
+    await setHidden(tab, true);
+    tabs.push(tab);
+  }
+  await page.getByRole('button', { name: 'Buy Drum' }).click();
+  await card('Drum').getByText('Bought: order').waitFor();
+
+  await store.catalog.sell('Drum', 8);
+  await setHidden(tabs[0], false);
+  await tabs[0].getByText(`${store.catalog.products.get('Drum').quantity} in stock`).waitFor();
 });
 
 it('warns while the front end or the catalog is down, and recovers automatically', async () => {

@@ -7,18 +7,22 @@ const requestMs = 15_000;
 const boughtMax = 10;
 const fewLeft = 10;
 const purchasesKey = 'toystore.orders';
-/** These decide a purchase. Another status, such as 429, says nothing of an earlier attempt. */
+/** These decide a purchase. Another status, such as 503, says nothing of an earlier attempt. */
 const finalStatuses = [200, 400, 404, 409];
 
 const lost = 'The connection is lost. Trying again; prices and stock may be old.';
 const away = 'The catalog cannot be reached right now. Prices and stock may be old.';
-const safeAgain = 'You can safely press the button again: nothing is bought twice.';
+const safeAgain = 'You can safely press Buy again: nothing is bought twice.';
+const endedElsewhere = 'This purchase was settled or dismissed in another tab. See your orders.';
 
 const byId = (id) => document.getElementById(id);
 const money = new Intl.NumberFormat('en', { style: 'currency', currency: 'USD' });
 
 /** The card of each toy, by name. Cards are updated in place, so that typed input is kept. */
 const cards = new Map();
+
+/** The event stream, while this tab is visible. */
+let stream;
 
 /** Whether the event stream is connected. */
 let isFollowed = false;
@@ -30,14 +34,23 @@ showPurchases();
 addEventListener('storage', () => {
   purchases = storedPurchases() ?? purchases;
   showPurchases();
+  for (const [name, card] of cards) showPending(card, name);
 });
+document.addEventListener('visibilitychange', follow);
 follow();
 refresh();
 byId('look-up').addEventListener('submit', lookUp);
 
-/** Shows the whole catalog, and then the toys that change. */
+/**
+ * Shows the whole catalog, and then the toys that change. A hidden tab has no stream, because a browser opens
+ * only six connections to the shop, and a purchase needs one.
+ */
 function follow() {
-  const stream = new EventSource('page/catalog');
+  stream?.close();
+  isFollowed = false;
+  if (document.hidden) return;
+
+  stream = new EventSource('page/catalog');
   stream.onmessage = ({ data }) => {
     isFollowed = true;
     showNotice('');
@@ -56,7 +69,7 @@ function follow() {
 
 /** Polls where no stream gets through, such as behind a proxy that buffers responses. */
 async function refresh() {
-  if (!isFollowed) {
+  if (!isFollowed && !document.hidden) {
     const { status, data } = await request('products');
     if (data !== undefined && !isFollowed) showToys(data);
     if (!isFollowed) showNotice(data !== undefined ? '' : status === undefined ? lost : away);
@@ -109,13 +122,37 @@ function newCard({ name }) {
   return card;
 }
 
-/** Offers to repeat a purchase whose outcome is unknown. Only the customer sends it again. */
+/** Keeps a purchase whose outcome is unknown in view. Only the customer sends it again, or dismisses it. */
 function showPending(card, name) {
-  const [purchase] = pendingOf(name);
-  if (purchase === undefined) return;
+  if (card.dataset.busy === 'true') return;
 
-  card.querySelector('input').value = purchase.quantity;
-  showStatus(card, `Your purchase of ${purchase.quantity} is not confirmed yet. ${safeAgain}`, true);
+  const purchase = pendingOf(name);
+  const shown = card.querySelector('.pending');
+  if (shown?.purchase.key === purchase?.key) return;
+
+  shown?.remove();
+  if (shown !== null && card.querySelector('output.bad') !== null) showStatus(card, endedElsewhere);
+  if (purchase !== undefined) {
+    card.querySelector('input').value = purchase.quantity;
+    card.append(newPendingNotice(card, purchase));
+  }
+  showButton(card);
+}
+
+function newPendingNotice(card, purchase) {
+  const notice = byId('pending').content.firstElementChild.cloneNode(true);
+  const dismiss = notice.querySelector('button');
+  notice.purchase = purchase;
+  notice.querySelector('p').textContent =
+    `Your purchase of ${purchase.quantity} is not confirmed yet. ${safeAgain}`;
+  dismiss.setAttribute('aria-label', `Dismiss the purchase of ${purchase.name}`);
+  dismiss.addEventListener('click', () => {
+    endPurchase(purchase);
+    showStatus(card, 'Dismissed. That purchase may still have been made.');
+    showPending(card, purchase.name);
+    card.querySelector('input').focus();
+  });
+  return notice;
 }
 
 const hueOf = (name) => [...name].reduce((hue, letter) => (hue * 31 + letter.codePointAt(0)) % 360, 7);
@@ -141,7 +178,7 @@ function showButton(card) {
   const isBusy = card.dataset.busy === 'true';
   const name = card.querySelector('h3').textContent;
   // A pending purchase may have taken the last toy itself.
-  const isSoldOut = card.dataset.stock === '0' && pendingOf(name).length === 0;
+  const isSoldOut = card.dataset.stock === '0' && pendingOf(name) === undefined;
   const does = isSoldOut ? 'Sold out:' : isBusy ? 'Buying' : 'Buy';
   const label = `${does} ${name}`;
   if (button.getAttribute('aria-label') === label) return;
@@ -157,25 +194,46 @@ async function buy(name, card) {
     showStatus(card, 'How many? 1 or more.', true);
     return;
   }
+
+  // A tab that was frozen may still offer a repeat that another tab has made.
+  const pending = pendingOf(name) ?? card.querySelector('.pending')?.purchase;
+  if (pending !== undefined && pending.quantity !== quantity) {
+    showPending(card, name);
+    card.querySelector('input').value = pending.quantity;
+    showStatus(card, `First repeat your purchase of ${pending.quantity}, or dismiss it.`, true);
+    return;
+  }
+
   card.dataset.busy = 'true';
+  card.querySelector('.pending')?.remove();
   showButton(card);
   showStatus(card, 'Buying…');
-  const purchase = beginPurchase(name, quantity);
+  const purchase = pending ?? beginPurchase(name, quantity);
   const result = await request('orders', {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'idempotency-key': purchase.key },
     body: JSON.stringify({ name, quantity }),
   });
+
   if (result.isDefinite) endPurchase(purchase);
   delete card.dataset.busy;
   showButton(card);
-  if (result.data === undefined) {
-    showStatus(card, result.why, true);
-    return;
+  showPending(card, name);
+  showOutcome(card, purchase, result, pending !== undefined);
+}
+
+function showOutcome(card, { key, name, quantity }, { status, isDefinite, data, why }, isRepeat) {
+  if (data !== undefined) {
+    showStatus(card, `Bought: order ${data.order_number}.`);
+    addPurchase({ number: data.order_number, name, quantity });
+  } else if (!isDefinite && pendingOf(name)?.key !== key) {
+    showStatus(card, endedElsewhere);
+  } else if (isRepeat && status === 503) {
+    // The shop's message says that nothing was done, which is true only of this attempt.
+    showStatus(card, 'The shop is unavailable. Your earlier attempt may have succeeded.', true);
+  } else {
+    showStatus(card, why, true);
   }
-  const number = result.data.order_number;
-  showStatus(card, `Bought: order ${number}.`);
-  addPurchase({ number, name, quantity });
 }
 
 function showStatus(card, text, isBad = false) {
@@ -240,10 +298,9 @@ async function request(path, options) {
     const response = await fetch(path, { ...options, signal: AbortSignal.timeout(requestMs) });
     const { data, error } = await response.json();
     const isDefinite = finalStatuses.includes(response.status);
-    const why = isDefinite ? sentence(error?.message) : `${sentence(error?.message)} ${safeAgain}`;
-    return { status: response.status, isDefinite, data, why };
+    return { status: response.status, isDefinite, data, why: sentence(error?.message) };
   } catch {
-    return { isDefinite: false, why: `The shop cannot be reached. ${safeAgain}` };
+    return { isDefinite: false, why: 'The shop cannot be reached.' };
   }
 }
 

@@ -1,37 +1,32 @@
 /**
  * The purchases whose outcome this browser does not know. Each is stored with its idempotency key before it
- * is sent, so that it can be repeated after a reload and still be made only once. Each has a storage item of
- * its own, so that two tabs do not overwrite each other's.
+ * is sent, so that any tab can repeat it, also after a reload, and it is still made only once. Each has a
+ * storage item of its own, so that two tabs do not overwrite each other's.
  */
 
 const itemPrefix = 'toystore.pending.';
 
-/** This copy also serves when storage is blocked. */
-let pending = storedPending();
+/** The purchases that storage has refused. They last until the page is closed. */
+let unstored = [];
 
-/** Returns the pending purchases of a toy, as `{ key, name, quantity }`. */
+/** Returns the pending purchase of a toy, as `{ key, name, quantity }`, if it has one in any tab. */
 export function pendingOf(name) {
-  return pending.filter((purchase) => purchase.name === name);
+  return [...storedPending(), ...unstored].find((purchase) => purchase.name === name);
 }
 
-/** Returns the pending purchase of this quantity of a toy, or else a new one. */
 export function beginPurchase(name, quantity) {
-  const known = pendingOf(name).find((purchase) => purchase.quantity === quantity);
-  if (known !== undefined) return known;
-
   const purchase = { key: newKey(), name, quantity };
-  pending.push(purchase);
   try {
     localStorage.setItem(itemPrefix + purchase.key, JSON.stringify(purchase));
   } catch {
-    // The key then lasts until the page is closed.
+    unstored.push(purchase);
   }
   return purchase;
 }
 
-/** Forgets a purchase whose outcome is known. */
+/** Forgets a purchase whose outcome is known, or that the customer has dismissed. */
 export function endPurchase({ key }) {
-  pending = pending.filter((purchase) => purchase.key !== key);
+  unstored = unstored.filter((purchase) => purchase.key !== key);
   try {
     localStorage.removeItem(itemPrefix + key);
   } catch {
@@ -42,7 +37,7 @@ export function endPurchase({ key }) {
 function storedPending() {
   try {
     const items = Object.keys(localStorage).filter((item) => item.startsWith(itemPrefix));
-    return items.map((item) => JSON.parse(localStorage.getItem(item)));
+    return items.sort().flatMap((item) => JSON.parse(localStorage.getItem(item)) ?? []);
   } catch {
     return [];
   }
