@@ -12,6 +12,7 @@ it.each([
   ['guides/browser', ''],
   ['guides/child-sagas', ''],
   ['guides/http', ''],
+  ['guides/jobs', 'A due date'],
   ['guides/middleware', ''],
   ['guides/forms', ''],
   ['guides/streams', ''],

@@ -10,7 +10,7 @@ import { startServices } from './testing/index.ts';
 const Line = z.object({ price: z.number().transform((euros) => euros * 100) });
 const Placed = defineEvent('shop.placed', z.object({ line: Line }));
 const Ship = defineJob('ship', Line);
-const Shop = defineApi('shop', { buy: { input: Line, output: z.any() } });
+const Shop = defineApi('shop', { buy: { input: Line, output: z.any() }, restock: { output: z.any() } });
 const Bank = defineApi('bank', {
   charge: { input: Line, output: z.number() },
   watch: { input: Line, stream: z.number() },
@@ -37,7 +37,8 @@ const bank = implement(Bank, {
   },
 });
 
-async function buy(handler, sagas = {}) {
+async function handle(operation, handler, sagas = {}) {
+  const respond = (input, context) => handler(input, context).catch((error) => error.message);
   await using app = await startServices([
     bank,
     implement(Shop, {
@@ -45,13 +46,17 @@ async function buy(handler, sagas = {}) {
       publishes: [Placed],
       jobs: { ship: { on: Ship, effect() {} } },
       sagas,
-      handlers: { buy: (input, context) => handler(input, context).catch((error) => error.message) },
+      handlers: { buy: respond, restock: respond },
     }),
   ]);
-  return await app.client(Shop).buy({ price: 2 });
+  return await app.client(Shop)[operation]({ price: 2 });
 }
 
-const runSaga = (saga, input = { price: 2 }) => buy((_, { sagas }) => sagas.saga.run(input), { saga });
+const buy = (handler, sagas) => handle('buy', handler, sagas);
+/** This operation has no input, so its handler may pass new values. */
+const restock = (handler, sagas) => handle('restock', handler, sagas);
+
+const runSaga = (saga, input = { price: 2 }) => restock((_, { sagas }) => sagas.saga.run(input), { saga });
 const firstOf = async (items) => (await Array.fromAsync(items))[0];
 const inTransaction = ({ database }, write) => database.transaction().execute(write);
 
@@ -134,7 +139,7 @@ it('sends each call the values that its reused argument had', async () => {
     const line = {};
     return Promise.all([1, 2].map((price) => bank.charge(Object.assign(line, { price }))));
   };
-  expect(await buy(charge)).toEqual([100, 200]);
+  expect(await restock(charge)).toEqual([100, 200]);
 });
 
 it("refuses the saga's input that a remote step's function returns", async () => {
@@ -183,7 +188,7 @@ it.each([
     implement(Shop, {
       uses: { echo: Echo },
       sagas: { saga },
-      handlers: { buy: (_, { sagas }) => sagas.saga.run({ value: given }) },
+      handlers: { buy: (_, { sagas }) => sagas.saga.run({ value: given }), restock() {} },
     }),
   ]);
 
@@ -204,9 +209,8 @@ it.each([
   ['a recursive schema', Tree, 20],
   ['a schema that recurs through a getter', TreeWithGetter, 20],
 ])('transforms a value of %s once on its way through two outputs', async (_, Input, depth) => {
-  const operations = { pass: { input: Input, output: Input } };
-  const Front = defineApi('front', operations);
-  const Back = defineApi('back', operations);
+  const Front = defineApi('front', { pass: { output: Input } });
+  const Back = defineApi('back', { pass: { input: Input, output: Input } });
   await using app = await startServices([
     implement(Front, {
       uses: { back: Back },
@@ -215,5 +219,5 @@ it.each([
     implement(Back, { handlers: { pass: (input) => input } }),
   ]);
 
-  expect(await app.client(Front).pass(treeOf(2, depth))).toEqual(treeOf(200, depth));
+  expect(await app.client(Front).pass()).toEqual(treeOf(200, depth));
 });

@@ -213,14 +213,9 @@ it('transforms the data of a failure once on its way through a saga', async () =
   await expect(run(saga)).rejects.toMatchObject({ reason: 'declined', data: { price: 500 } });
 });
 
-it('warns if an operation and a saga share a transform', () => {
+it('does not warn of a transform that an operation and a saga share, because a copy is refused', () => {
   const api = defineApi('shop', { buy: { input: Order }, ping: {} });
-  const warnings = repeatedTransformWarnings(api, {
-    sagas: { pay: echo('pay', Line), other: echo('other') },
-  });
-  expect(warnings).toEqual([
-    expect.stringMatching(/buy and pay share the transform of input.price.* new name/),
-  ]);
+  expect(repeatedTransformWarnings(api, { sagas: { pay: echo('pay', Line) } })).toEqual([]);
 });
 
 it('warns if an operation and a saga each have a copy of a transform', () => {

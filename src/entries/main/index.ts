@@ -36,7 +36,14 @@ export { TransactionError } from '../../application/transactions/errors.ts';
 export { HoldfastError } from '../../foundation/std/index.ts';
 export { defineConfig } from '../../operations/topology/app.ts';
 export { isOutcomeUnknown } from '../../storage/database/errors.ts';
-export type { Database, Migrations, Transaction } from '../../storage/database/index.ts';
+export type {
+  Database,
+  DateColumn,
+  Generated,
+  Migrations,
+  TimestampColumn,
+  Transaction,
+} from '../../storage/database/index.ts';
 export { migrationsIn } from '../../storage/database/migrations/folder.ts';
 export type {} from './inferred-types.ts';
-export { type Generated, type GeneratedAlways, type Insertable, type Selectable, sql } from './kysely.ts';
+export { type GeneratedAlways, type Insertable, type Selectable, sql } from './kysely.ts';

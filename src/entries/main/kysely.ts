@@ -22,20 +22,12 @@ export const sql: kysely.Sql = new Proxy(load as unknown as kysely.Sql, {
 });
 
 /**
- * A column that has a default, so an insert may leave it out. `holdfast db types` writes such types.
- *
- * @example
- * interface Tables { notes: { id: Generated<number>; text: string } }
- */
-export type Generated<Value> = kysely.Generated<Value>;
-
-/**
  * A column that only the database writes.
  *
  * @example
  * interface Tables { lines: { count: number; cents: number; total: GeneratedAlways<number> } }
  */
-export type GeneratedAlways<Value> = kysely.GeneratedAlways<Value>;
+export type GeneratedAlways<Value> = kysely.GeneratedAlways<kysely.SelectType<Value>>;
 
 /**
  * A row as it is inserted.

@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { temporalTypeOf } from '../std/index.ts';
 import { isObject, type ObjectFields } from './json.ts';
 import { validationLimits } from './limits.ts';
 import {
@@ -18,7 +19,8 @@ interface Issue extends StandardSchemaV1.Issue {
 
 /**
  * Validates a value that has arrived as JSON. Where the schema rejects an RFC 3339 timestamp because it
- * expects a `Date`, it gets the `Date`. A value that is valid as it stands is never reinterpreted.
+ * expects a `Date`, it gets the `Date`. Where it rejects a Temporal value, it gets that value's text. A value
+ * that is valid as it stands is never reinterpreted.
  */
 export async function validateJson<T>(
   schema: Schema<unknown, T>,
@@ -48,18 +50,47 @@ export async function validateWithDates<T>(
   first = schema['~standard'].validate(json),
 ): Promise<{ input: unknown; result: StandardSchemaV1.Result<T> }> {
   let input = json;
+  const converted: FieldPath[][] = [];
+
   for (let round = 1; ; round++) {
     const result = await (round === 1 ? first : schema['~standard'].validate(input));
-    const paths = result.issues?.flatMap((issue) => datePathsOf(issue, input)) ?? [];
+    if (result.issues === undefined) {
+      const issues = converted.flat().flatMap((path) => shiftedTemporalIssuesAt(path, json, result.value));
+      return { input, result: issues.length > 0 ? { issues } : result };
+    }
+
+    const paths = result.issues.flatMap((issue) => datePathsOf(issue, input));
     if (paths.length === 0 || round === validationLimits.dateRoundsMax) return { input, result };
     input = withDatesAt(input, paths, 0);
+    converted.push(paths);
   }
+}
+
+const fieldAt = (root: unknown, path: FieldPath): unknown =>
+  path.reduce((each, key) => (isObject(each) ? each[key as string] : undefined), root);
+
+/**
+ * If a transform turns the text of a Temporal value into another value of that type, the given one may be its
+ * result already.
+ */
+function shiftedTemporalIssuesAt(path: FieldPath, given: unknown, parsed: unknown): Issue[] {
+  const before = fieldAt(given, path);
+  const type = temporalTypeOf(before);
+  if (type === undefined) return [];
+
+  const after = fieldAt(parsed, path);
+  if (temporalTypeOf(after) !== type || String(after) === String(before)) return [];
+
+  const message = `could pass through the same transform twice: pass the text of the ${type} to transform it`;
+  return [{ path, message }];
 }
 
 function datePathsOf(issue: Issue, parent: unknown): FieldPath[] {
   const path = issuePathOf(issue);
-  const value = path.reduce((each, key) => (isObject(each) ? each[key as string] : undefined), parent);
+  const value = fieldAt(parent, path);
+  if (temporalTypeOf(value) !== undefined) return [path];
   if (/\bdate\b/i.test(String(issue.expected)) && dateOf(value) !== undefined) return [path];
+
   // arktype has `errors` too, but as one flat list.
   const branches = Array.isArray(issue.errors) ? issue.errors.filter(Array.isArray) : [issue.issues ?? []];
   const found = branches.map((issues: readonly Issue[]) => issues.map((each) => datePathsOf(each, value)));
@@ -70,7 +101,9 @@ function datePathsOf(issue: Issue, parent: unknown): FieldPath[] {
 
 /** Copies each object on the paths once, so a long list of dates costs linear time. */
 function withDatesAt(value: unknown, paths: readonly FieldPath[], depth: number): unknown {
+  if (temporalTypeOf(value) !== undefined) return String(value);
   if (!isObject(value)) return dateOf(value) ?? value;
+
   const copy = (Array.isArray(value) ? [...value] : { ...value }) as ObjectFields;
   for (const [key, group] of Map.groupBy(paths, (path) => String(path[depth]))) {
     if (Object.hasOwn(copy, key)) copy[key] = withDatesAt(copy[key], group, depth + 1);

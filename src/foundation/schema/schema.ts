@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import type { TemporalValue } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 /** A schema of any library that implements Standard Schema, such as zod or valibot. */
@@ -6,6 +7,23 @@ export type Schema<Input = unknown, Output = Input> = StandardSchemaV1<Input, Ou
 
 /** What a schema accepts; `void` if there is no schema. */
 export type InputOf<S> = S extends Schema ? StandardSchemaV1.InferInput<S> : Nothing;
+
+/** What code may pass where a schema accepts `T`: a Temporal value may stand for any text. */
+export type HandedOver<T> = T | WithTemporalValues<T>;
+
+type WithTemporalValues<T> = T extends string
+  ? string extends T
+    ? T | TemporalValue
+    : T
+  : T extends Date | Blob | ((...args: never[]) => unknown)
+    ? T
+    : T extends readonly [unknown, ...unknown[]]
+      ? { [Index in keyof T]: WithTemporalValues<T[Index]> }
+      : T extends readonly (infer Item)[]
+        ? WithTemporalValues<Item>[]
+        : T extends object
+          ? { [Key in keyof T]: WithTemporalValues<T[Key]> }
+          : T;
 
 /** What a schema yields; `void` if there is no schema. */
 export type OutputOf<S> = S extends Schema ? StandardSchemaV1.InferOutput<S> : Nothing;

@@ -18,6 +18,8 @@ export interface Transform {
   /** The user's function. It is absent where only the fingerprint is known. */
   readonly identity?: TransformFunction | object;
   readonly run?: TransformFunction;
+  /** Whether it is a zod codec from text to another kind of value. */
+  readonly changesType?: boolean;
 }
 
 const isSameTransform = (a: Transform, b: Transform): boolean =>
@@ -99,12 +101,17 @@ function lazySchemaOf({ getter }: SchemaNode): SchemaNode | undefined {
   }
 }
 
-function zodTransformsOf({ type, transform, checks = [] }: SchemaNode): Transform[] {
+const nonTextTypes: readonly (string | undefined)[] = ['bigint', 'boolean', 'custom', 'date', 'number'];
+
+function zodTransformsOf(node: SchemaNode): Transform[] {
+  const { type, transform, checks = [] } = node;
+  const changesType = node.in?.type === 'string' && nonTextTypes.includes(node.out?.type);
+
   // The `overwrite` of a string cannot be told from `trim` and its like, which change nothing a second time.
   const overwrites = type === 'string' ? [] : checks.map((check) => check._zod?.def.tx);
   return [transform, ...overwrites]
     .filter((run) => typeof run === 'function')
-    .map((run) => ({ fingerprint: fingerprintOf(run), identity: run, run }));
+    .map((run) => ({ fingerprint: fingerprintOf(run), identity: run, run, changesType }));
 }
 
 function valibotTransformsOf(action: PipeItem): Transform[] {
@@ -161,9 +168,19 @@ function collect(
   ];
 }
 
-/** Returns a transform of `a` that `b` has too, at any depth, or of which `b` has its own copy. */
-export const sharedTransformOf = (
-  a: Schema | undefined,
-  b: Schema | undefined,
-): SchemaTransform | undefined =>
-  transformsOf(a).find((own) => transformsOf(b).some((other) => looksTheSame(own, other)));
+/**
+ * Returns a transform that could run on a value of `sender` again in `receiver`: both have it, at any depth,
+ * or each has its own copy. With `isRefused`, the very same function does not count.
+ */
+export function sharedTransformOf(
+  receiver: Schema | undefined,
+  sender: Schema | undefined,
+  isRefused = false,
+): SchemaTransform | undefined {
+  const isShared = (own: Transform, other: Transform): boolean =>
+    looksTheSame(own, other) && !(isRefused && includesTransform(transformsOf(sender), own));
+
+  return transformsOf(receiver).find(
+    (own) => !own.changesType && transformsOf(sender).some((other) => isShared(own, other)),
+  );
+}

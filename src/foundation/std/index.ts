@@ -52,3 +52,4 @@ export { Prng } from './prng.ts';
 export { type DetailsLog, sendableDetailsOf } from './public-details.ts';
 export { markAsFailure, throwIfFailure } from './returned-failure.ts';
 export { shellQuote } from './shell.ts';
+export { type TemporalValue, temporalTypeOf } from './temporal.ts';

@@ -1,4 +1,4 @@
-import { describeError, HoldfastError, stackOf } from '../std/index.ts';
+import { describeError, HoldfastError, stackOf, temporalTypeOf } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'silent';
@@ -105,6 +105,7 @@ function shownObject(name: string, value: object, budget: Budget): unknown {
   if (value instanceof Error || isThrown) return shownText(name, describeError(value));
   if (value instanceof URL) return shownText('url', value.href);
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'invalid date' : value.toISOString();
+  if (temporalTypeOf(value) !== undefined) return String(value);
   if (ArrayBuffer.isView(value)) return `[${value.byteLength} bytes]`;
   if (value instanceof Map) return shownObject(name, Object.fromEntries(value), budget);
   if (value instanceof Set) return shownObject(name, [...value], budget);

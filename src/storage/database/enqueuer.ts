@@ -1,4 +1,4 @@
-import type { Schema } from '../../foundation/schema/index.ts';
+import type { HandedOver, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 
 interface Enqueueable<Payload = unknown> {
@@ -24,13 +24,13 @@ export interface TransactionalJobEnqueuer {
   /** Stores a job of `holdfast/jobs`. Returns its id, or that of the job that is waiting with its key. */
   enqueue<Payload>(
     job: Enqueueable<Payload>,
-    payload: NoInfer<Payload>,
+    payload: NoInfer<HandedOver<Payload>>,
     options?: EnqueueOptions,
   ): Promise<string>;
   /** Stores a job for each payload, in few statements. */
   enqueueAll<Payload>(
     job: Enqueueable<Payload>,
-    payloads: readonly NoInfer<Payload>[],
+    payloads: readonly NoInfer<HandedOver<Payload>>[],
     options?: Omit<EnqueueOptions, 'key' | 'replace'>,
   ): Promise<string[]>;
   /**

@@ -15,7 +15,6 @@
  * ```
  */
 export {
-  type Generated,
   type GeneratedAlways,
   type Insertable,
   type RawBuilder,
@@ -33,5 +32,6 @@ export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.
 export { type DatabasePlace, databasePlace } from './place.ts';
 export { ProcessConnections } from './process-connections.ts';
 export type { StatementTimes } from './statement-times.ts';
+export type { DateColumn, Generated, TimestampColumn } from './table-types/column-types.ts';
 export type { DatabaseStatus, QueryEnded } from './telemetry.ts';
 export type { Outbox, Transaction } from './transaction.ts';

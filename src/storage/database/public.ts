@@ -5,6 +5,7 @@ export {
   type DatabaseDefinition,
   type DatabasePlace,
   type DatabaseStatus,
+  type DateColumn,
   drizzleDriver,
   type EnqueueOptions,
   type Generated,
@@ -20,5 +21,6 @@ export {
   type Selectable,
   type StatementTimes,
   sql,
+  type TimestampColumn,
   type Transaction,
 } from './index.ts';

@@ -8,7 +8,7 @@ import {
   type TransactionSettings,
   validateTransactionSettings,
 } from 'kysely';
-import type { Schema } from '../../foundation/schema/index.ts';
+import type { HandedOver, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError, throwIfFailure } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { TransactionConflictThrottle } from './contention.ts';
@@ -25,7 +25,10 @@ interface Publishable<Payload = unknown> {
 
 interface Publisher {
   /** Publishes an event of `holdfast/events` for each payload, if and when the transaction commits. */
-  publish<Payload>(event: Publishable<Payload>, ...payloads: readonly NoInfer<Payload>[]): Promise<void>;
+  publish<Payload>(
+    event: Publishable<Payload>,
+    ...payloads: readonly NoInfer<HandedOver<Payload>>[]
+  ): Promise<void>;
 }
 
 /**

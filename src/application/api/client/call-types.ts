@@ -1,4 +1,4 @@
-import type { DecodedOutput, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
+import type { DecodedOutput, HandedOver, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
 import type { Api, FailureDataOf, Operation } from '../contract.ts';
 import type { ApiError } from '../errors.ts';
 
@@ -59,8 +59,8 @@ type OptionsOf<Op extends Operation, Options> = (Op extends { readonly headers: 
   (Op extends { readonly upload: object } ? { readonly file: Blob } : unknown);
 
 type Arguments<Op extends Operation, Options> = Op extends { readonly upload: object }
-  ? [input: InputOf<Op['input']>, options: OptionsOf<Op, Options>]
-  : [input: InputOf<Op['input']>, options?: OptionsOf<Op, Options>];
+  ? [input: HandedOver<InputOf<Op['input']>>, options: OptionsOf<Op, Options>]
+  : [input: HandedOver<InputOf<Op['input']>>, options?: OptionsOf<Op, Options>];
 
 export interface ApiClientMethod<Op extends Operation, Options> {
   /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */

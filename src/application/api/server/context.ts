@@ -1,4 +1,4 @@
-import type { InputOf, OutputOf } from '../../../foundation/schema/index.ts';
+import type { HandedOver, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { Api, FailureDataOf, Operation } from '../contract.ts';
 import type { ApiError } from '../errors.ts';
@@ -23,7 +23,7 @@ type RequestOf<Op extends Operation> = Omit<OperationRequest, 'headers' | 'cooki
 } & With<Op, 'rawBody', { readonly rawBody: Buffer }>;
 
 type FailArguments<Data> = [Data] extends [object]
-  ? [data: InputOf<Data>, message?: string]
+  ? [data: HandedOver<InputOf<Data>>, message?: string]
   : [data?: undefined, message?: string];
 
 /**
@@ -80,9 +80,11 @@ interface Lasting {
 }
 
 type Returned<Op extends Operation> = Op extends { readonly stream: object }
-  ? AsyncIterable<InputOf<Op['stream']>>
+  ? AsyncIterable<HandedOver<InputOf<Op['stream']>>>
   : Op extends { readonly output: object }
-    ? Awaitable<InputOf<Op['output']> | (Op extends { readonly download: object } ? Blob : never)>
+    ? Awaitable<
+        HandedOver<InputOf<Op['output']>> | (Op extends { readonly download: object } ? Blob : never)
+      >
     : Op extends { readonly download: object }
       ? Awaitable<Download | Blob>
       : unknown;

@@ -39,7 +39,10 @@ export function repeatedTransformWarnings(
   const ownSagas = Object.values(sagas);
 
   // Operations are not compared with calls, because unrelated ones commonly share the schema of an id.
-  const ofOperations = inputsOf(api, '').flatMap((input) => warningsOf(input, [...ownSagas, ...messages]));
+  const ofOperations = inputsOf(api, '').flatMap((input) => [
+    ...warningsOf(input, ownSagas, { isRefused: true }),
+    ...warningsOf(input, messages),
+  ]);
   const ofSagas = ownSagas.flatMap(withDescendants).flatMap((saga) => {
     const receivers = [...messages, ...calls, ...childrenThatParse(saga)];
     return schemasOf(saga).flatMap((sender) => warningsOf(sender, receivers));
@@ -73,9 +76,14 @@ function childrenThatParse(parent: TransactionDefinition): NamedSchema[] {
   });
 }
 
-function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[]): string[] {
+/** `isRefused` says that the very same function cannot run twice, because such a value is refused. */
+function warningsOf(
+  sender: NamedSchema,
+  receivers: readonly NamedSchema[],
+  { isRefused = false } = {},
+): string[] {
   return receivers.flatMap((receiver) => {
-    const shared = sharedTransformOf(receiver.schema, sender.schema);
+    const shared = sharedTransformOf(receiver.schema, sender.schema, isRefused);
     if (shared === undefined) return [];
 
     const field = ['input', ...shared.path].join('.');

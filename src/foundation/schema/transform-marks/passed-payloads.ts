@@ -1,15 +1,15 @@
 /** Keeps the payload of an event or a job from passing through a transform twice. */
-import { toJson } from '../json.ts';
 import { fieldProblemAt, type Schema, type ValidationResult } from '../schema.ts';
 import { includesTransform, type Transform, transformsOf } from '../transforms.ts';
+import { isConvertedOnce } from './conversions.ts';
 import {
   changedResultsOf,
   isSameJson,
   type PassedPlace,
-  parseCopy,
+  parseAsSent,
   passedPlacesOf,
 } from './passed-values.ts';
-import { pathOf, rootPlaceOf, valueAt, withValuesAt } from './places.ts';
+import { pathOf, rootPlaceOf, valueAt } from './places.ts';
 import { copyOfPlainData } from './snapshot.ts';
 import { yieldsItself } from './transform-places.ts';
 
@@ -32,15 +32,7 @@ export async function checkPassedPayload(
   passed: unknown,
   suspects: readonly PassedPlace[],
 ): Promise<ValidationResult<unknown>> {
-  let given = copyOfPlainData(passed);
-  let parsed = await parseCopy(schema, given);
-
-  // A transform that turns a text into a Date accepts its result only as that is stored.
-  if (parsed === undefined) {
-    const stored = suspects.map(({ place }) => ({ path: pathOf(place), value: toJson(place.value).json }));
-    given = withValuesAt(given, stored);
-    parsed = await parseCopy(schema, given);
-  }
+  const { given, parsed } = await parseAsSent(schema, copyOfPlainData(passed), suspects);
 
   // If a field's checks reject its transformed value, a `catch` or another branch of a union drops it.
   const isDropped = ({ place, schemas, hasAlternative }: PassedPlace): boolean =>
@@ -49,9 +41,12 @@ export async function checkPassedPayload(
     !isSameJson(valueAt(given, place), valueAt(parsed.value, place)) &&
     !schemas.some((each) => yieldsItself(each, copyOfPlainData(valueAt(given, place))));
 
-  const [refused = suspects.find(isDropped)] = await changedResultsOf(suspects, given, parsed);
-  if (refused === undefined) return { value: given };
-  return { problems: [fieldProblemAt(pathOf(refused.place), repeatedMessage)] };
+  const changed = await changedResultsOf(suspects, given, parsed);
+  for (const suspect of new Set([...changed, ...suspects.filter(isDropped)])) {
+    if (await isConvertedOnce(suspect)) continue;
+    return { problems: [fieldProblemAt(pathOf(suspect.place), repeatedMessage)] };
+  }
+  return { value: given };
 }
 
 const repeatedMessage =

@@ -49,8 +49,8 @@ export async function checkPassedInput(
   const results = passedPlacesOf(schema, root).filter(isRepeated);
   if (schema === undefined || results.length === 0) return { value: passed };
 
-  const given = copyOfPlainData(passed);
-  const changed = await changedResultsOf(results, given, await parseCopy(schema, given));
+  const { given, parsed } = await parseAsSent(schema, copyOfPlainData(passed), results);
+  const changed = await changedResultsOf(results, given, parsed);
   if (changed.length === 0) return { value: given };
 
   const [refused] = await reproducibleResultsOf(changed, schema, given);
@@ -58,7 +58,7 @@ export async function checkPassedInput(
 }
 
 /** Leaves out the results of transforms that yield different values for one argument. */
-async function reproducibleResultsOf(
+export async function reproducibleResultsOf(
   results: readonly PassedPlace[],
   schema: Schema,
   given: unknown,
@@ -141,6 +141,20 @@ export async function parseCopy(schema: Schema, value: unknown): Promise<Parsed>
   return parsed?.problems === undefined ? parsed : undefined;
 }
 
+/** A transform that turns a text into a Date accepts its result only in the form in which that is sent. */
+export async function parseAsSent(
+  schema: Schema,
+  given: unknown,
+  places: readonly PassedPlace[],
+): Promise<{ readonly given: unknown; readonly parsed: Parsed }> {
+  const parsed = await parseCopy(schema, given);
+  if (parsed !== undefined) return { given, parsed };
+
+  const asJson = places.map(({ place }) => ({ path: pathOf(place), value: toJson(place.value).json }));
+  const sent = withValuesAt(given, asJson);
+  return { given: sent, parsed: await parseCopy(schema, sent) };
+}
+
 const yieldsResults = (results: readonly PassedPlace[], given: unknown, parsed: Parsed): boolean =>
   parsed !== undefined &&
   results.every(
@@ -203,6 +217,6 @@ function hasFieldsBeyond(json: unknown, other: unknown): boolean {
 const repeatedMessage =
   "would pass through the same transform twice: leave it out of the receiver's schema";
 
-const refusalOf = ({ place }: PassedPlace): ValidationResult<never> => ({
+export const refusalOf = ({ place }: PassedPlace): ValidationResult<never> => ({
   problems: [fieldProblemAt(pathOf(place), repeatedMessage)],
 });

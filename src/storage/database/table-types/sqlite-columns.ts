@@ -17,8 +17,8 @@ const columnsSql = `SELECT t.name AS "table", c.name, lower(c.type) AS type,
   ORDER BY t.name, c.cid`;
 
 const portableTypes: Readonly<Record<string, string>> = {
-  [columnTypePlaceholders.timestamp.sqlite]: 'Date',
-  [columnTypePlaceholders.date.sqlite]: 'string',
+  [columnTypePlaceholders.timestamp.sqlite]: 'TimestampColumn',
+  [columnTypePlaceholders.date.sqlite]: 'DateColumn',
   [columnTypePlaceholders.boolean.sqlite]: 'boolean',
   [columnTypePlaceholders.json.sqlite]: jsonColumnTypeScriptType,
   [columnTypePlaceholders.bytes.sqlite]: 'Uint8Array',
@@ -30,10 +30,11 @@ const portableTypes: Readonly<Record<string, string>> = {
  */
 const ordinaryTypes: readonly (readonly [RegExp, string])[] = [
   [/^((small|big)?int(eger|[248])?|double precision|real|float[48]?)$/, 'number'],
-  [/^(text|uuid|date|time|(var)?char(acter)?( varying)?)$/, 'string'],
+  [/^date$/, 'DateColumn'],
+  [/^(text|uuid|time|(var)?char(acter)?( varying)?)$/, 'string'],
   [/^(numeric|decimal)$/, 'number | string'],
   [/^bool(ean)?$/, 'boolean | number'],
-  [/^(timestamp(tz| with(out)? time zone)?|datetime)$/, 'Date | string'],
+  [/^(timestamp(tz| with(out)? time zone)?|datetime)$/, 'TimestampColumn | string'],
   [/^(blob|bytea)$/, 'Uint8Array'],
 ];
 

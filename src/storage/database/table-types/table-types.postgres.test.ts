@@ -28,7 +28,7 @@ test('reads types from PostgreSQL where SQLite cannot run the migrations, and to
     (await generateTableTypes('notes', { migrations }, { host: databaseTestHost, fallback })).source,
   ).toContain(`
   "audit.log": {
-    at: Date;
+    at: TimestampColumn;
   };
   notes: {
     id: Generated<number>;

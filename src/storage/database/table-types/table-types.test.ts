@@ -11,17 +11,17 @@ test('types portable, nullable, generated and computed columns after the last mi
     ['ALTER TABLE notes DROP COLUMN old', 'CREATE VIEW days AS SELECT day, count(*) AS n FROM notes'],
   ];
   expect((await generateTableTypes('notes', { migrations }, { host: databaseTestHost })).source).toContain(`
-import type { Generated, GeneratedAlways } from 'holdfast';
+import type { DateColumn, Generated, GeneratedAlways, TimestampColumn } from 'holdfast';
 
 export interface Tables {
   days: {
-    day: string | null;
+    day: DateColumn | null;
     n: unknown;
   };
   notes: {
     id: Generated<number>;
-    at: Generated<Date>;
-    day: string | null;
+    at: Generated<TimestampColumn>;
+    day: DateColumn | null;
     done: boolean;
     body: string | number | boolean | object;
     file: Uint8Array | null;

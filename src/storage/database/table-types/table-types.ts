@@ -19,6 +19,8 @@ export interface GeneratedTableTypes {
   readonly warnings: readonly string[];
 }
 
+const importableTypes = ['DateColumn', 'Generated', 'GeneratedAlways', 'TimestampColumn'];
+
 /**
  * Returns a TypeScript module that exports the `Tables` of a service. The migrations run on an empty
  * database, so no stored data is touched.
@@ -31,6 +33,7 @@ export async function generateTableTypes(
   const { plugins = [] } = definition;
   const lines: string[] = [];
   const warnings: string[] = [];
+  const usedTypes = new Set<string>();
 
   const all = await readColumns(owner, definition, options);
   for (const [table, columns] of Map.groupBy(all, (column) => column.table)) {
@@ -39,7 +42,9 @@ export async function generateTableTypes(
     for (const column of columns) {
       const key = await rowKeyForColumn(column.name, plugins);
       if (isColumnAddressableByRowKey(column, { table: tableKey, name: key }, plugins)) {
-        lines.push(`    ${quoted(key)}: ${typeOf(column)};`);
+        const type = typeOf(column);
+        for (const name of type.split(/[<>| ]/)) usedTypes.add(name);
+        lines.push(`    ${quoted(key)}: ${type};`);
         continue;
       }
       lines.push(
@@ -54,9 +59,7 @@ export async function generateTableTypes(
     lines.push('  };');
   }
 
-  const imports = ['Generated', 'GeneratedAlways'].filter((name) =>
-    lines.some((line) => line.includes(`: ${name}<`)),
-  );
+  const imports = importableTypes.filter((name) => usedTypes.has(name));
   const source = [
     '// Written by `holdfast db types` from the migrations. Do not edit it.',
     ...(imports.length > 0 ? [`import type { ${imports.join(', ')} } from 'holdfast';`] : []),

@@ -24,10 +24,12 @@ import {
   ValueNode,
   type ValuesNode,
 } from 'kysely';
+import { temporalTypeOf } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import type { WarnOnce } from '../warnings.ts';
 import type { ColumnMetadataCache, DatabaseColumnMetadata } from './catalog.ts';
 import { serializeJsonColumn } from './parameters.ts';
+import { withoutTemporal } from './temporal.ts';
 import { columnTypePlaceholders } from './types.ts';
 
 /** Extends Kysely's compiler where the same query would mean different things on the two databases. */
@@ -85,11 +87,16 @@ function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['
       const name = `${column.table}.${column.name}`;
       if (column.type === columnTypePlaceholders.json[system])
         return ValueNode.create(serializeJsonColumn(value, name));
-      // Serialize arrays as JSON here. `pg` would send an SQL array, and an empty one, `{}`, would be stored
-      // as an empty JSON object.
-      if (Array.isArray(value) && /^jsonb?$/.test(column.type))
-        return ValueNode.create(JSON.stringify(value));
-      const difference = system === 'sqlite' ? differenceOf(value, column, this.#catalog) : undefined;
+      // `pg` would send an array as an SQL array, whose empty form `{}` is also an empty JSON object.
+      const isJsonOnlyHere = Array.isArray(value) || temporalTypeOf(value) !== undefined;
+      if (isJsonOnlyHere && /^jsonb?$/.test(column.type)) return ValueNode.create(JSON.stringify(value));
+      if (system !== 'sqlite') return node;
+
+      const difference = differenceOf(
+        withoutTemporal(value, () => name),
+        column,
+        this.#catalog,
+      );
       if (difference !== undefined) this.#warn(`${name} ${difference}`);
       return node;
     }

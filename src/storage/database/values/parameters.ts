@@ -1,6 +1,18 @@
 import { isAnyArrayBuffer, isDate, isMap, isPromise, isSet } from 'node:util/types';
-import { exactJsonTextOf, HoldfastError } from '../../../foundation/std/index.ts';
+import { exactJsonTextOf, HoldfastError, temporalTypeOf } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine, SqlStatement } from '../engine.ts';
+import { withoutTemporal } from './temporal.ts';
+
+/** Returns the statement with its Temporal parameters as `withoutTemporal` converts them. */
+export function withoutTemporalParameters(statement: SqlStatement): SqlStatement {
+  const mayBeTemporal = (value: unknown): boolean =>
+    Array.isArray(value) || temporalTypeOf(value) !== undefined;
+  if (!statement.parameters.some(mayBeTemporal)) return statement;
+
+  const convert = (value: unknown, index: number): unknown =>
+    withoutTemporal(value, () => `Parameter ${index + 1}`);
+  return { ...statement, parameters: statement.parameters.map(convert) };
+}
 
 /** Returns the statement with the values that the driver binds. Throws for a value that would be changed. */
 export function bindParameters(
