@@ -1,38 +1,44 @@
 import { dirname } from 'node:path';
-import type { ProcessSpec } from '../../operations/topology/index.ts';
-import { claimData, dataDirOf } from '../../storage/data-folder/index.ts';
+import { claimData, dataDirOf, dataHomeAt, listRecordedPlaces } from '../../storage/data-folder/index.ts';
 import { ServicePlaceRecord } from '../../storage/database/place-record/index.ts';
-import { databaseOwnersOf } from '../backup/site.ts';
-import { type CommandInvocation, exitCodes } from '../invocation.ts';
-import type { LoadedProject } from '../project.ts';
-import { placeVariablesOf } from './db-settings.ts';
-import { checkServiceNames } from './services.ts';
+import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
+import { requireProject } from '../project.ts';
+import { databaseOwnerVariablesOf, unlistedVariablesOf } from './db-settings.ts';
 
-/** `holdfast db accept`: lets services go on in the databases that they would now open, even empty ones. */
-export function acceptDatabases(
-  services: ReadonlyMap<string, ProcessSpec>,
-  project: LoadedProject,
-  { args: [, ...names], environment, out }: CommandInvocation,
-): number {
-  const owners = databaseOwnersOf(project.topology);
-  checkServiceNames(names, [...owners.keys()]);
+/**
+ * `holdfast db accept`: lets services go on in the databases that they would now open, even empty ones. A
+ * service that no config lists, such as an embedded one, is known by its record.
+ */
+export async function acceptDatabases(invocation: CommandInvocation): Promise<number> {
+  const { args, options, configFile, dataFolder, environment, out } = invocation;
+  const [, ...named] = args;
+  const hasConfig = configFile !== undefined || options.config !== undefined;
+  const listed = hasConfig
+    ? await databaseOwnerVariablesOf(await requireProject(invocation), environment)
+    : new Map<string, NodeJS.ProcessEnv>();
 
-  const home = dirname(project.configFile);
+  const home = configFile === undefined ? invocation.folder : dirname(configFile);
   const dataDir = dataDirOf(environment, home);
-  process.once('exit', claimData(project.dataFolder, { command: 'db', dataDir }));
   // Relative paths in the variables begin where the services run.
   process.chdir(home);
 
-  const lines = [...owners].flatMap(([name, written]) => {
-    if (names.length > 0 && !names.includes(name)) return [];
+  const recordOf = (name: string): ServicePlaceRecord | undefined =>
+    ServicePlaceRecord.read(name, listed.get(name) ?? unlistedVariablesOf(name, invocation, dataDir));
+  const known = hasConfig
+    ? [...listed.keys()]
+    : Object.keys(listRecordedPlaces(dataHomeAt(dataFolder, dataDir)));
+  const unknown = named.find((name) => !listed.has(name) && !recordOf(name)?.isKnown);
+  if (unknown !== undefined) {
+    const hint =
+      known.length > 0
+        ? `The services are: ${known.join(', ')}.`
+        : `${dataDir ?? dataFolder} has no record of one: check DATA_DIR and --data.`;
+    throw new UsageError(`There is no service ${unknown}. ${hint}`);
+  }
 
-    const spec = services.get(name) ?? written;
-    const variables = {
-      ...environment,
-      ...spec.env,
-      ...placeVariablesOf(spec, project, environment, name),
-    };
-    const place = ServicePlaceRecord.read(name, variables)?.accept();
+  process.once('exit', claimData(dataFolder, { command: 'db', dataDir }));
+  const lines = (named.length > 0 ? named : known).flatMap((name) => {
+    const place = recordOf(name)?.accept();
     return place === undefined ? [] : `${name} will use ${place}. No data was copied or deleted.`;
   });
 

@@ -7,7 +7,50 @@ import {
   listDataClaims,
   readRecordedPlace,
 } from '../../storage/data-folder/index.ts';
+import { databaseOwnersOf } from '../backup/site.ts';
+import type { CommandInvocation } from '../invocation.ts';
 import type { LoadedProject } from '../project.ts';
+import { processSpecsByService } from '../service-specs.ts';
+
+/**
+ * Fills in placeholder ports. Nothing listens on them, but a service may check that its addresses are valid.
+ */
+export const withPlaceholderPorts = (specs: readonly ProcessSpec[]): ProcessSpec[] =>
+  specs.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));
+
+export const serviceSpecsOf = ({
+  topology,
+  dataFolder,
+}: LoadedProject): Promise<Map<string, ProcessSpec>> =>
+  processSpecsByService(withPlaceholderPorts(topology.processes), dataFolder);
+
+/** Returns the variables that select each database of the config, by the name under which it is recorded. */
+export async function databaseOwnerVariablesOf(
+  project: LoadedProject,
+  environment: NodeJS.ProcessEnv,
+): Promise<Map<string, NodeJS.ProcessEnv>> {
+  const services = await serviceSpecsOf(project);
+  const entries = [...databaseOwnersOf(project.topology)].map(([name, written]) => {
+    const spec = services.get(name) ?? written;
+    const own = placeVariablesOf(spec, project, environment, name);
+    return [name, { ...environment, ...spec.env, ...own }] as const;
+  });
+  return new Map(entries);
+}
+
+/** Returns the variables that select the database of a service that the config does not list. */
+export function unlistedVariablesOf(
+  service: string,
+  { dataFolder, environment }: CommandInvocation,
+  dataDir: string | undefined,
+): NodeJS.ProcessEnv {
+  return {
+    HOLDFAST_SERVICE_DATA: dataDir ?? join(dataFolder, 'data', service),
+    ...environment,
+    HOLDFAST_DATA_FOLDER: dataFolder,
+    HOLDFAST_DEFAULT_FOLDER: dataDir === undefined ? dataFolder : undefined,
+  };
+}
 
 /**
  * Returns the variables with which the service would select its database. `up` ignores DATA_DIR and the
@@ -37,6 +80,7 @@ export function placeVariablesOf(
   return {
     ...ofUp,
     HOLDFAST_SERVICE_DATA: data,
+    HOLDFAST_DEFAULT_FOLDER: dataDir === undefined ? dataFolder : undefined,
     DATABASE_URL: own.DATABASE_URL ?? environment.DATABASE_URL,
     DATABASE_FILE: own.DATABASE_FILE ?? environment.DATABASE_FILE,
   };

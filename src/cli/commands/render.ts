@@ -22,8 +22,8 @@ import {
 } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { displayPath } from '../workspace.ts';
-import { withPlaceholderPorts } from './db.ts';
 import { collectDatabaseReports } from './db-reports.ts';
+import { withPlaceholderPorts } from './db-settings.ts';
 
 const label = '[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?';
 const dnsName = `${label}(\\.${label})*`;

@@ -47,7 +47,8 @@ it('moves to an empty database once that is accepted, and back to one with its t
   await serveOnce(project, {}, 'ada');
 
   for (const env of [first, second]) {
-    expect(await project.command('serve', env)).toEqual(refuses(/has none of its tables/));
+    const problem = env === first ? /holdfast db copy/ : /^(?!.*db copy).*has none of its tables/s;
+    expect(await project.command('serve', env)).toEqual(refuses(problem));
     expect(await project.command('db status', env)).toEqual(refuses(/has none of its tables/));
     expect((await project.command('db accept', env)).text).toMatch(/staff will use the PostgreSQL/);
     expect(await serveOnce(project, env, 'bob')).toEqual(['bob']);
@@ -101,4 +102,33 @@ it('replaces no earlier backup after db reset, and gets its records back by a re
   await serveOnce(project, env, 'cy');
   await project.command('restore a.tgz --yes');
   expect(await serveOnce(project, {}, 'di')).toEqual(['ada', 'di']);
+});
+
+it("migrates another installation's database without recording it, and writes types anywhere", async () => {
+  const project = new UsersProject();
+  const production = await postgres();
+  await serveOnce(project, {}, 'ada');
+
+  expect(await project.command('db migrate', production)).toEqual(refuses(/^(?!.*db copy).* --data/s));
+  expect((await project.command('db migrate --data server', production)).code).toBe(0);
+  expect((await project.command('db migrate', production)).code).toBe(0);
+  expect(await serveOnce(project, {}, 'bob')).toEqual(['ada', 'bob']);
+
+  await project.command('db accept', production);
+  await serveOnce(project, production, 'cy');
+  expect(await project.command('db types staff')).toEqual({ code: 0, text: 'Wrote users.tables.ts.\n' });
+});
+
+it('refuses a start that has lost its DATA_DIR, and accepts that without a config', async () => {
+  const project = new UsersProject();
+  await serveOnce(project, { DATA_DIR: 'volume' }, 'ada');
+  for (const line of ['serve', 'run staff', 'db migrate'])
+    expect(await project.command(line), line).toEqual(
+      refuses(/volume.staff.sqlite, but it would now start/),
+    );
+
+  rmSync(join(project.path, 'holdfast.config.ts'));
+  expect((await project.command('db accept stuff')).text).toMatch('There is no service stuff.');
+  expect((await project.command('db accept staff forum')).text).toMatch(/staff will use.*\nforum will use/);
+  expect(await serveOnce(project, {}, 'bob')).toEqual(['bob']);
 });

@@ -7,6 +7,7 @@ import {
   type ServiceContext,
   type ServiceDefinition,
 } from '../../application/service/index.ts';
+import type { Clock } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { ServerCall } from '../../network/grpc/index.ts';
@@ -83,11 +84,8 @@ export function gatewayService(
       warnAtStart(rules, isLab, log);
 
       const pool = new ConnectionPool(host.clock);
-      const revocations = new Revocations(
-        host.clock,
-        sharing.revocations,
-        options.revocations?.(app, context),
-      );
+      const store = options.revocations?.(app, context);
+      const revocations = new Revocations(host.clock, sharing.revocations, store);
       const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool, revocations };
       const activeConfig = new ActiveGatewayConfig({ ...parts, ...localClientOptionsOf(env) }, rules);
       current = activeConfig;
@@ -107,10 +105,19 @@ export function gatewayService(
       app.get('/status', status);
       app.get(identityKeysPath, () => keys.publicKeys);
       addRevocationRoute(app, context, revocations, rulesNow);
-      if (rules.auth !== undefined)
-        await settlesWithin(host.clock, revocations.follow(), limits.revocationsAwaitedMs);
+      if (rules.auth !== undefined) await readRevocationsAtStart(host.clock, revocations, store);
     },
   });
+}
+
+/** Rejects if the store is refused. During an outage the gateway starts, and serves its public routes. */
+async function readRevocationsAtStart(
+  clock: Clock,
+  revocations: Revocations,
+  store: RevocationStore | undefined,
+): Promise<void> {
+  const read = Promise.all([store?.check?.(), revocations.follow()]);
+  if (await settlesWithin(clock, read, limits.revocationsAwaitedMs)) await read;
 }
 
 /** Adopts every change of the rules, and returns a function that gives the current ones. */

@@ -184,7 +184,11 @@ export class MultiServiceProcess {
   async #startService(spec: ProcessSpec, definition: ServiceDefinition): Promise<void> {
     const { host, onBug, databaseFor } = this.#options;
     const { name } = definition;
-    const ofTest = databaseFor && { ...(await databaseFor(definition)), HOLDFAST_DATA_FOLDER: undefined };
+    const ofTest = databaseFor && {
+      ...(await databaseFor(definition)),
+      HOLDFAST_DATA_FOLDER: undefined,
+      HOLDFAST_PLACES: 'off',
+    };
     const env = { ...serviceEnvVariables(spec, this.#settings), ...ofTest };
 
     const discovery = this.directory.discoveryFor(spec.service);

@@ -41,6 +41,7 @@ export const dataFolderEntries: readonly string[] = [
   'data',
   'engines',
   'experiment.open',
+  'last-places',
   'logs',
   'places',
   'reset',

@@ -4,10 +4,10 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type DataHome, dataFolderEntries, isInDataFolder } from './home.ts';
-import { makeFolder } from './make-folder.ts';
+import { writeRecordFile } from './write-record.ts';
 
 export const identityFileName = '.identity';
 
@@ -25,22 +25,26 @@ const folderOf = ({ dataFolder, dataDir }: DataHome): string => dataDir ?? join(
 /** Gives the data a new identity if it has none, or if it is empty. Call it before anything is stored. */
 export function ensureDataIdentity(home: DataHome): void {
   try {
-    if (!holdsData(home)) writeIdentity(home, false, 'w');
-    else writeIdentity(home, true, 'wx');
+    if (!holdsData(home)) writeIdentity(home, false);
+    else if (!hasIdentity(home)) writeIdentity(home, true);
   } catch {
-    // The data has an identity, or the folder is read-only.
+    // The folder is read-only, or its disk is full.
   }
 }
 
 /** Call it when a part of the data begins empty. */
 export function renewDataIdentity(home: DataHome): void {
-  writeIdentity(home, false, 'w');
+  writeIdentity(home, false);
 }
 
-function writeIdentity(home: DataHome, isInherited: boolean, flag: 'w' | 'wx'): void {
+/** Up to 0.11.0, a full disk could leave an empty file. */
+function hasIdentity(home: DataHome): boolean {
+  return Boolean(statSync(join(folderOf(home), identityFileName), { throwIfNoEntry: false })?.size);
+}
+
+function writeIdentity(home: DataHome, isInherited: boolean): void {
   const identity: DataIdentity = { id: randomUUID(), isInherited };
-  makeFolder(folderOf(home));
-  writeFileSync(join(folderOf(home), identityFileName), JSON.stringify(identity), { flag, flush: true });
+  writeRecordFile(join(folderOf(home), identityFileName), JSON.stringify(identity));
 }
 
 function holdsData(home: DataHome): boolean {

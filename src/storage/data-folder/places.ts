@@ -3,18 +3,10 @@
  * still knows where its data is, and the service does not leave that data unnoticed.
  */
 
-import {
-  existsSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { join, relative, resolve, sep } from 'node:path';
 import { type DataHome, isInDataFolder } from './home.ts';
-import { makeFolder } from './make-folder.ts';
+import { writeRecordFile } from './write-record.ts';
 
 /** The name of the records' folder in a `DATA_DIR`, where the other names belong to the services. */
 export const placesFolderName = '.places';
@@ -102,14 +94,7 @@ function forgetPlace(home: DataHome, service: string): void {
 
 /** Throws if the folder cannot be written. */
 export function recordPlace(home: DataHome, service: string, place: RecordedPlace): void {
-  const record = join(folderOf(home), service);
-  const text = JSON.stringify(storedFormOf(home, place));
-  if (existsSync(record) && readFileSync(record, 'utf8') === text) return;
-
-  const draft = `${record}.${process.pid}`;
-  makeFolder(dirname(record));
-  writeFileSync(draft, text, { flush: true });
-  renameSync(draft, record);
+  writeRecordFile(join(folderOf(home), service), JSON.stringify(storedFormOf(home, place)));
 }
 
 /** A path inside the home is relative, so that the folder can be moved or copied. */

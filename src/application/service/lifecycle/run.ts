@@ -29,9 +29,10 @@ export async function runService(definition: ServiceDefinition, options: RunOpti
     );
 
   // A service that is started by hand keeps the record of its database in its DATA_DIR.
-  const { DATA_DIR: dataDir } = process.env;
-  if (definition.database !== undefined && dataDir && dataDir !== ':memory:')
-    process.env.HOLDFAST_DATA_FOLDER ??= resolve('.holdfast');
+  const { DATA_DIR: dataDir, HOLDFAST_DATA_FOLDER: dataFolder = resolve('.holdfast') } = process.env;
+  if (!dataDir) process.env.HOLDFAST_DEFAULT_FOLDER = dataFolder;
+  else if (definition.database !== undefined && dataDir !== ':memory:')
+    process.env.HOLDFAST_DATA_FOLDER = dataFolder;
 
   await runProcess(definition, options.host, (hooks) =>
     startService(definition, { ...options, ...hooks, env: process.env }),

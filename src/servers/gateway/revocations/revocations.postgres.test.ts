@@ -154,3 +154,12 @@ it('breaks off only a resumable stream when its token expires', async () => {
   await expect.poll(() => statusOf(gateway, ada)).toBe(401);
   await expectFlowing(reply);
 });
+
+it('fails the start of a gateway that would leave its revocations behind', async () => {
+  const home = { HOLDFAST_DATA_FOLDER: createFolderWith({}), DATA_DIR: createFolderWith({}) };
+  await (await startGateway(home)).drain(100);
+  const { env, remove } = await newPostgres();
+  onTestFinished(remove);
+
+  await expect(startGateway({ ...home, ...env })).rejects.toThrow(/db copy.*db accept gateway/);
+});

@@ -13,6 +13,8 @@ export interface RevocationStore {
    * added later are passed to `apply` too.
    */
   follow(apply: Apply): Promise<void>;
+  /** Rejects if the gateway must not start with this store. An outage is no reason. */
+  check?(): Promise<void>;
 }
 
 /** A database that is opened on first use. */

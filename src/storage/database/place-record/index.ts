@@ -1,1 +1,2 @@
+export { PlaceRefusal } from '../place-refusal.ts';
 export { ServicePlaceRecord } from './place-record.ts';

@@ -79,32 +79,42 @@ export async function placeService(
 
   const schemas = await surveySchemas(read);
   const found = await locateService(read, schemas, request);
-  if (options.refusalIfNew !== undefined) {
-    // A service usually has its tables where it was found, which saves a query of each other schema.
-    const candidates = found === undefined ? schemas : [found.schema, ...schemas];
-    if (!(await hasDataInAny(read, candidates, request))) throw options.refusalIfNew;
-  }
+  // A service usually has its tables where it was found, which saves a query of each other schema.
+  const candidates = found === undefined ? schemas : [found.schema, ...schemas];
+  const isNew = options.refusalIfNew !== undefined && !(await hasTablesInAny(read, candidates, request));
+  const refusal = isNew ? options.refusalIfNew : undefined;
+  // A service without migrations leaves no trace if its user may not write the record, so that is tried.
+  if (refusal !== undefined && options.migrations?.length !== 0) throw refusal;
 
   const place = placeOf(found, request);
   if (place.isRecorded || options.migrations === undefined || !engine.isReady())
     return { ...place, defaultPath };
 
   const subject = `The placement of ${options.service}`;
-  const recorded = await retryWhileLocked(options, subject, () => tryToRecord(engine, request));
+  const recorded = await retryWhileLocked(options, subject, () => tryToRecord(engine, request, refusal));
   return { ...(recorded ?? place), defaultPath };
 }
 
-async function hasDataInAny(
+/** The service's record counts as its tables. The tables of Holdfast count only if they have rows of it. */
+async function hasTablesInAny(
   query: Query,
   schemas: readonly SurveyedSchema[],
-  request: Request,
+  { service }: Request,
 ): Promise<boolean> {
-  for (const schema of schemas) if (await hasDataIn(query, schema, request)) return true;
+  for (const schema of schemas) {
+    const record = (await recordsIn(query, schema)).find((each) => each.service === service);
+    if (record !== undefined && record.state !== 'provisional') return true;
+    if (await hasDataIn(query, schema, { service })) return true;
+  }
   return false;
 }
 
-/** Returns undefined if the database user may not write the record. */
-async function tryToRecord(engine: DatabaseEngine, request: Request): Promise<Place | undefined> {
+/** Returns undefined if the database user may not write the record. A `refusal` is thrown in its place. */
+async function tryToRecord(
+  engine: DatabaseEngine,
+  request: Request,
+  refusal: HoldfastError | undefined,
+): Promise<Place | undefined> {
   const session = await engine.begin({ isolationLevel: 'read committed' });
   let recorded: Place;
   try {
@@ -112,6 +122,7 @@ async function tryToRecord(engine: DatabaseEngine, request: Request): Promise<Pl
       queryOn((statement) => session.query(statement)),
       request,
     );
+    if (refusal !== undefined) throw refusal;
   } catch (error) {
     await session.rollback();
     // A user that may not write the record cannot create the service's tables either.
