@@ -1,5 +1,6 @@
 import type { LintRule } from './finding.ts';
 import { architectureDocRule } from './rules/architecture.ts';
+import { awaitedPropertiesRule } from './rules/awaited-properties.ts';
 import { bookingSqlRule } from './rules/barbershop.ts';
 import { declaredDependenciesRule } from './rules/dependencies.ts';
 import { importDirectionRule } from './rules/direction.ts';
@@ -42,6 +43,7 @@ export const lintRules: readonly LintRule[] = [
     fileNamingRule,
     serverTestFileNameRule,
     testTimeoutsRule,
+    awaitedPropertiesRule,
     todoCommentRule,
   ],
   ...[npmScriptsRule, packageExportsRule, publicApiRule, brokenLinksRule, architectureDocRule],
