@@ -108,7 +108,7 @@ function kindOf(name: string, specifier: string, parent: string, visited: Set<st
 }
 
 function hasTypeDeclaration(source: string, name: string): boolean {
-  const escaped = name.replaceAll(/\W/g, '\\$&');
+  const escaped = RegExp.escape(name);
   return typeDeclarations.some((start) => new RegExp(`${start.source}${escaped}(?![\\w$])`).test(source));
 }
 

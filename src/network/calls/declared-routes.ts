@@ -29,9 +29,9 @@ function patternOf(route: string): RegExp {
     const text = `An idempotent route is a method and a path, such as "POST /orders/:id", not "${route}".`;
     throw new HoldfastError('invalid_argument', text);
   }
-  const segments = path.split('/').map((segment) => (segment.startsWith(':') ? '[^/]+' : literal(segment)));
+  const segments = path
+    .split('/')
+    .map((segment) => (segment.startsWith(':') ? '[^/]+' : RegExp.escape(segment)));
   if (path.endsWith('/*')) segments.splice(-1, 1, '.*');
   return new RegExp(`^${method} ${segments.join('/')}$`);
 }
-
-const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');

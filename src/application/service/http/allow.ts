@@ -34,7 +34,7 @@ function patternOf(url: string): RegExp {
     if (name !== undefined) return optional === undefined ? '[^/]+' : '[^/]*';
     if (text === '*') return '.*';
     if (text === '::') return ':';
-    return text.replace(/[\\^$.|?*+()[\]{}/-]/g, '\\$&');
+    return RegExp.escape(text);
   });
   return new RegExp(`^${source}$`);
 }

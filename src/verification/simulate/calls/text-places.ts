@@ -25,8 +25,6 @@ export const unescapeHtml = (text: string): string =>
     code ? String.fromCodePoint(Number(`0${code}`)) : (entities[name] ?? all),
   );
 
-export const escapeRegExp = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-
 const decodePercent = (text: string): string => new URLSearchParams(`=${text}`).get('') ?? text;
 
 /** Returns where a value stands as a whole: 57 is in `/cards/57` and `card-57`, but not in `1.57`. */
@@ -56,7 +54,10 @@ export const textBefore = ({ text, start }: Pick<TextPlace, 'text' | 'start'>): 
 
 /** A word with a digit may be another id, so any word matches it. */
 const patternOf = (context: string): string =>
-  escapeRegExp(context).replaceAll(/[\w-]*\d[\w-]*/g, '[\\w-]{1,200}');
+  context
+    .split(/[\w-]*\d[\w-]*/)
+    .map(RegExp.escape)
+    .join('[\\w-]{1,200}');
 
 function matcherOf(place: TextPlace, wordsBefore: number, wordsAfter: number): RegExp {
   const { text, start, end } = place;
