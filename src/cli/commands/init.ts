@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
 import { type ProjectPackageJson, packageJsonFor } from '../init/manifest.ts';
+import { withPnpmVersionOf } from '../init/pnpm-version.ts';
 import { exampleSystemNames, newProjectFiles, type ProjectFiles } from '../init/project.ts';
 import { addHoldfastDependency } from '../init/source.ts';
 import { type CliCommandHandler, commandError, exitCodes, UsageError } from '../invocation.ts';
@@ -36,6 +37,7 @@ export const runInitCommand: CliCommandHandler = async ({
     const { holdfast } = { ...existing?.devDependencies, ...existing?.dependencies };
     const manifest = packageJsonFor(basename(target), files, holdfast ?? addHoldfastDependency(files));
     files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
+    files.set('Dockerfile', withPnpmVersionOf(target, String(files.get('Dockerfile'))));
     const kept = keepable.filter(exists);
     for (const file of kept) files.delete(file);
     const conflicts = [...new Set([...configFileNames, ...files.keys()])].filter(exists);

@@ -13,6 +13,7 @@ export interface Monorepo {
 
 export interface PackageManifest {
   readonly name?: string;
+  readonly packageManager?: string;
   readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;

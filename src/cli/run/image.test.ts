@@ -32,6 +32,19 @@ it.each(['git+file:///clone', 'file:../holdfast.tgz'])('warns that a build canno
   expect(dockerImageWarnings(project, topologyOf('node app.js'))[0]).toContain('cannot be built');
 });
 
+it.each([
+  ['latest', {}],
+  ['latest', { 'package.json': { packageManager: 'npm@12.0.0' } }],
+  ['10.26.0', { 'package.json': { packageManager: 'pnpm@10.26.0+sha512.ab12' } }],
+  ['10.1.0', { 'node_modules/.modules.yaml': 'packageManager: pnpm@10.1.0\n' }],
+])('builds with the pnpm %s for %j', (version, files) => {
+  const project = createFolderWith({ 'package-lock.json': {}, ...files });
+  copyFileSync(join(home, 'Dockerfile'), join(project, 'Dockerfile'));
+
+  expect(dockerImageBuildFiles(project).get('Dockerfile')).toContain(`\nARG PNPM_VERSION=${version}\n`);
+  expect(isDockerBuildFileReplaceable(project, 'Dockerfile')).toBe(version !== 'latest');
+});
+
 describe.each([
   ['pnpm', { 'pnpm-workspace.yaml': "packages:\n  - 'apps/*'\n  - ./packages/**\n  - '!apps/old'" }],
   ['npm', { 'package.json': { workspaces: ['apps/*', 'packages/*/', '!apps/old'] } }],

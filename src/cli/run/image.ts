@@ -3,6 +3,7 @@ import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import type { ComposeBuildConfig } from '../../operations/deploy/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
 import { type Monorepo, monorepoOf, readPackageManifest } from '../init/monorepo.ts';
+import { withPnpmVersionOf } from '../init/pnpm-version.ts';
 import { holdfastPackageFolder } from '../init/project.ts';
 
 /** The programs that the official Node image has. */
@@ -14,34 +15,34 @@ const template = (name: string): string =>
 /** The files that build the project's image, by their names in its folder. */
 export function dockerImageBuildFiles(home: string): Map<string, string> {
   const monorepo = monorepoOf(home);
-  const ignored = template('dockerignore');
-  if (monorepo === undefined) {
-    return new Map([
-      ['Dockerfile', template('Dockerfile')],
-      ['.dockerignore', ignored],
-    ]);
-  }
   // The ignore file is named after this Dockerfile, because the root's .dockerignore belongs to the
   // workspace's other images.
+  const isInWorkspace = monorepo !== undefined && monorepo.root !== home;
+
   return new Map([
-    [
-      'Dockerfile',
-      template('workspace.Dockerfile').replace('=.\n', () => `=${JSON.stringify(monorepo.project)}\n`),
-    ],
-    [monorepo.root === home ? '.dockerignore' : 'Dockerfile.dockerignore', ignored],
+    ['Dockerfile', withPnpmVersionOf(home, dockerfileOf(monorepo))],
+    [isInWorkspace ? 'Dockerfile.dockerignore' : '.dockerignore', template('dockerignore')],
   ]);
 }
 
+function dockerfileOf(monorepo: Monorepo | undefined): string {
+  if (monorepo === undefined) return template('Dockerfile');
+  return template('workspace.Dockerfile').replace('=.\n', () => `=${JSON.stringify(monorepo.project)}\n`);
+}
+
 /**
- * Whether an image file may be written: it does not exist yet, or it is the unmodified Dockerfile from `init`
- * in a project that needs the monorepo Dockerfile.
+ * Whether an image file may be written: it does not exist yet, or it is an unmodified Dockerfile from before
+ * the project joined a workspace or used pnpm.
  */
 export function isDockerBuildFileReplaceable(home: string, name: string): boolean {
   const file = join(home, name);
   if (!existsSync(file)) return true;
-  return (
-    name === 'Dockerfile' && monorepoOf(home) !== undefined && readFileSync(file, 'utf8') === template(name)
-  );
+  if (name !== 'Dockerfile') return false;
+
+  const text = readFileSync(file, 'utf8');
+  const needed = dockerfileOf(monorepoOf(home));
+  const unmodified = [needed, template(name), withPnpmVersionOf(home, template(name))];
+  return unmodified.includes(text) && text !== withPnpmVersionOf(home, needed);
 }
 
 export function composeBuildConfigOf(home: string): ComposeBuildConfig {
