@@ -19,7 +19,7 @@ import path from 'node:path';
 const root = path.resolve(import.meta.dirname, '..');
 const sources = globSync('{src,systems}/**/proto/**/*.proto', { cwd: root });
 const folders = new Set(sources.map((source) => source.split(/[\\/]proto[\\/]/, 1)[0]));
-const compilers = ['@bufbuild/buf@1.75.0', '@bufbuild/protoc-gen-es@2.17.0'];
+const compilers = ['@bufbuild/buf@1.76.0', '@bufbuild/protoc-gen-es@2.17.0'];
 
 const work = mkdtempSync(path.join(tmpdir(), 'holdfast-protobuf-'));
 try {

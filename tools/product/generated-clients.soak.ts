@@ -87,7 +87,7 @@ it('delivers every input through the clients of orval and hey-api', async () => 
   };
   for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(cwd, name), text);
   await run(
-    'npm install --ignore-scripts orval@8.48.0 @hey-api/openapi-ts@0.99.0 typescript@5 @types/node@26',
+    'npm install --ignore-scripts orval@8.53.0 @hey-api/openapi-ts@0.99.0 typescript@6 @types/node@26',
   );
   await run('npx orval && npx openapi-ts -i ./openapi.json -o hey');
   await run('npx tsc --noEmit --strict --skipLibCheck --module preserve --target es2024 use.ts');

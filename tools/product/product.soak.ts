@@ -34,7 +34,7 @@ const shop = terminal('prints/apps/shop');
 beforeAll(async () => {
   fs.cpSync(path.join(import.meta.dirname, 'workspace'), path.join(work, 'prints'), { recursive: true });
   fs.renameSync(await npmPackCheckout(terminal('clone')), path.join(work, 'prints/holdfast.tgz'));
-  await terminal('prints').run('npx --yes pnpm@10 install');
+  await terminal('prints').run('npx --yes pnpm@12 install');
   await shop.run('vite build web');
 }, 600_000);
 
