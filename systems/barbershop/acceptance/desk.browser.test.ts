@@ -11,6 +11,7 @@ import { walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
 import { calendarLayoutAcceptance } from './testing/calendar-layout.ts';
 import { deskDialogAcceptance } from './testing/desk-dialogs.ts';
+import { deskEntryAcceptance } from './testing/desk-entries.ts';
 
 const shop = smallShopOn();
 const time_zone = 'Europe/London';
@@ -146,8 +147,9 @@ it('refuses a drop after another desk has changed the visit during the drag', as
   await expect(jun.amend({ id: visit.id, minutes: 60, seen: visit })).rejects.toThrow('Somebody else');
 });
 
-const desk = () => ({ owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses });
+const desk = () => ({ owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses, come });
 deskDialogAcceptance(shop, desk);
+deskEntryAcceptance(shop, desk);
 calendarLayoutAcceptance(shop, desk);
 
 it('keeps the hours in place when a short or an early visit arrives, and snaps a drop to it', async () => {

@@ -68,6 +68,11 @@ export const authenApiHandlers: AuthenHandlers = {
       throw refusalError('wrong_credentials');
   },
   signOut: (_, { state, user }) => state.accounts.signOut(user.id),
+  async account(_, { state, user }) {
+    const stored = await state.users.find(user.id);
+    if (stored === undefined) throw notFoundError('User');
+    return { username: stored.username };
+  },
   deletions: async (_, { state, user }) =>
     (await state.users.deletionsOf(user.id)).map(({ transactionId, erasesAtMs }) => ({
       transaction_id: transactionId,

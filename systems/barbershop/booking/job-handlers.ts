@@ -14,6 +14,7 @@ import {
   AppointmentMailJob,
   BarberMailJob,
   CalendarFetchJob,
+  DeletionMailJob,
   ExpiryJob,
   OfferJob,
   RatingJob,
@@ -37,6 +38,7 @@ interface JobTypes {
   mailBarber: typeof BarberMailJob;
   mailWaitingEntry: typeof WaitingMailJob;
   mailEndedWait: typeof WaitEndedMailJob;
+  mailDeletion: typeof DeletionMailJob;
   text: typeof TextJob;
   fetchCalendar: typeof CalendarFetchJob;
   scrub: typeof ScrubJob;
@@ -87,6 +89,11 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
     on: WaitEndedMailJob,
     ...mailJobOptions,
     effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'wait-ended', payload }),
+  },
+  mailDeletion: {
+    on: DeletionMailJob,
+    ...mailJobOptions,
+    effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'deletion', payload }),
   },
   // The code of these two is loaded on first use, because it would add to an idle shop's memory.
   text: {

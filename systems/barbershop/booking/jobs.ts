@@ -56,10 +56,14 @@ const OfId = z.object({ id: z.int() });
 const WaitEndedMail = OfId.extend({ date: z.string(), hadOffer: z.boolean() });
 export type WaitEndedMail = z.infer<typeof WaitEndedMail>;
 
+const DeletionMail = z.object({ userId: z.int(), erasesAtMs: z.int() });
+export type DeletionMail = z.infer<typeof DeletionMail>;
+
 export const AppointmentMailJob = defineJob('mail-appointment', AppointmentMail);
 export const BarberMailJob = defineJob('mail-barber', BarberMail);
 export const WaitingMailJob = defineJob('mail-waiting', OfId);
 export const WaitEndedMailJob = defineJob('mail-wait-ended', WaitEndedMail);
+export const DeletionMailJob = defineJob('mail-deletion', DeletionMail);
 export const TextJob = defineJob('send-text', OfId);
 export const CalendarFetchJob = defineJob('fetch-calendar', OfId, { group: ({ id }) => `${id}` });
 export const ExpiryJob = defineJob(

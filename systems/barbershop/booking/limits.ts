@@ -2,6 +2,8 @@ import { bookingLimits } from '../contracts/limits.ts';
 
 /** Limits and defaults of the booking service. */
 export const limits = {
+  /** The years before and after this one for which pages get the zone's offsets: the longest horizon. */
+  offsetTableYears: 10,
   ...bookingLimits,
   port: 8220,
   bodyBytesMax: 64 * 1024,

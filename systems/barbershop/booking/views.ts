@@ -1,13 +1,13 @@
 import { must } from 'holdfast/std';
 import type { Roster } from '../contracts/access.ts';
 import type { Block, Customer } from '../contracts/desk.ts';
-import type { Relative, Visit } from '../contracts/visits.ts';
+import type { NamedWaitingEntry, Relative, Visit } from '../contracts/visits.ts';
 import { type Appointment, isHold, servicesOf } from './core/appointment.ts';
 import type { BlockedTime, Placement } from './core/free-times.ts';
 import { minuteMs } from './core/periods.ts';
 import { timestampsOf } from './dates.ts';
 import { readSettings } from './store/catalog.ts';
-import { type CustomerRow, customersOf } from './store/customers.ts';
+import { type CustomerRow, customersOf, findCustomer } from './store/customers.ts';
 import type { BookingDatabaseReader } from './store/database.ts';
 import type { Entry } from './store/waiting.ts';
 
@@ -83,6 +83,14 @@ export const shownEntry = ({ id, date, is_confirmed }: Entry) => ({
   id,
   date,
   is_confirmed: is_confirmed === 1,
+});
+
+export const namedEntry = async (
+  from: BookingDatabaseReader,
+  entry: Entry,
+): Promise<NamedWaitingEntry> => ({
+  ...shownEntry(entry),
+  customer: customerNameOf(await findCustomer(from, entry.customer_id)),
 });
 
 export const shownPlace = (placement: Placement): Pick<Visit, 'employee_id' | 'starts_at' | 'ends_at'> => ({

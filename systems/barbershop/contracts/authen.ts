@@ -61,6 +61,7 @@ export const AuthenApi = defineApi(
       errors: { ...wrong, ...invalid },
     },
     signOut: { http: 'POST /authen/signout', auth: 'required' },
+    account: { http: 'GET /authen/account', auth: 'required', output: z.object({ username: z.string() }) },
     deletions: {
       http: 'GET /authen/deletions',
       auth: 'required',

@@ -150,8 +150,17 @@ export const deskOperations = {
       ...Placement.shape,
       customer_id: z.int32().optional(),
       customer: Details.optional(),
+      form_id: NewVisit.shape.request_id.describe(
+        'Of all requests with this id, only one books, whatever they ask for. The others get its visit.',
+      ),
+      replaces_phone: z
+        .boolean()
+        .optional()
+        .describe('Needed if the customer is known with another phone.'),
     }),
-    output: Visit,
+    output: Visit.extend({
+      is_earlier: z.literal(true).optional().describe('Set if an earlier request has booked it.'),
+    }),
   },
   move: {
     http: 'POST /desk/visits/:id/move',

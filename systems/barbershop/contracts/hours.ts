@@ -82,12 +82,12 @@ export function appointmentSlotStartingAt(
 
 /** Formats an instant as local time in the zone, such as `2027-03-28 09:30`. */
 export function formatLocalTimeInZone(zone: string, atMs: number): string {
-  return new Date(atMs + offsetMs(zone, atMs)).toISOString().slice(0, -8).replace('T', ' ');
+  return new Date(atMs + zoneOffsetMs(zone, atMs)).toISOString().slice(0, -8).replace('T', ' ');
 }
 
 /** The first instant at which the zone's clocks show this time or a later one. */
 function instantOf(zone: string, wallMs: number): number {
-  return instantsOf(wallMs, { offsetMsAt: (atMs) => offsetMs(zone, atMs) }, 'next')[0];
+  return instantsOf(wallMs, { offsetMsAt: (atMs) => zoneOffsetMs(zone, atMs) }, 'next')[0];
 }
 
 /**
@@ -96,7 +96,7 @@ function instantOf(zone: string, wallMs: number): number {
  */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-function offsetMs(zone: string, atMs: number): number {
+export function zoneOffsetMs(zone: string, atMs: number): number {
   const key = zone.toLowerCase();
   const format =
     formats.get(key) ?? new Intl.DateTimeFormat('en', { timeZone: zone, timeZoneName: 'longOffset' });
@@ -110,7 +110,7 @@ const clockMs = (time: string): number =>
 
 function isZone(zone: string): boolean {
   try {
-    return Number.isFinite(offsetMs(zone, 0));
+    return Number.isFinite(zoneOffsetMs(zone, 0));
   } catch {
     return false;
   }

@@ -148,6 +148,7 @@ export const refusals = {
     failure: 'wrong_state',
     message: 'The barber, the price or the duration has changed. Check them, and try again.',
   },
+  other_phone: { failure: 'wrong_state', message: '{0} is known with the phone number {1}.' },
   hold_not_accepted: { failure: 'wrong_state', message: 'The customer has not accepted this time yet.' },
   hold_not_movable: {
     failure: 'wrong_state',

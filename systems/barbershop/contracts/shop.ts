@@ -100,8 +100,17 @@ const ShopBarber = z.object({
 });
 export type ShopBarber = z.infer<typeof ShopBarber>;
 
+const OffsetTable = z.object({
+  offsets: z
+    .array(z.object({ from: Timestamp, minutes: z.number().describe('Ahead of UTC.') }))
+    .describe('Each holds until the next one.'),
+  until: Timestamp,
+});
+export type OffsetTable = z.infer<typeof OffsetTable>;
+
 const Shop = z.object({
   settings: ShopSettings,
+  clock: OffsetTable.describe("The shop's time zone by the server's rules, which its mails follow too."),
   face: ShopFace,
   is_set_up: z.boolean(),
   has_owner: z.boolean(),

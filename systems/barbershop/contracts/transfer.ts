@@ -22,7 +22,7 @@ const personFields = [
 
 /** What a column can mean in each kind of file. */
 export const importFields = {
-  customers: [...personFields, 'notes', 'language', 'blocked'],
+  customers: [...personFields, 'notes', 'language', 'blocked', 'no_rating_mails', 'no_texts'],
   appointments: [
     'date',
     'start',

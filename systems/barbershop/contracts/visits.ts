@@ -114,6 +114,8 @@ const Move = Access.extend({ starts_at: Instant, employee_id: Id.optional() });
 const MailChoice = z.object({ is_on: z.boolean() });
 
 const WaitingEntry = z.object({ id: z.int(), date: z.string(), is_confirmed: z.boolean() });
+const NamedWaitingEntry = WaitingEntry.extend(Visit.pick({ customer: true }).shape);
+export type NamedWaitingEntry = z.infer<typeof NamedWaitingEntry>;
 
 /** A person without an account whose bookings an account manages. */
 const Relative = z.object({ id: z.int(), name: z.string() });
@@ -196,7 +198,7 @@ export const visitOperations = {
   myVisits: {
     http: 'GET /visits',
     auth: 'required',
-    output: z.object({ visits: z.array(Visit), waiting: z.array(WaitingEntry) }),
+    output: z.object({ visits: z.array(Visit), waiting: z.array(NamedWaitingEntry) }),
   },
   myRelatives: { http: 'GET /relatives', auth: 'required', output: z.array(Relative) },
   relativesOf: {
@@ -214,6 +216,11 @@ export const visitOperations = {
     output: FreeTimes,
   },
   accept: { http: 'POST /visits/:id/accept', ...own },
+  declineHold: {
+    http: 'POST /visits/:id/decline',
+    ...own,
+    output: z.object({ is_released: z.boolean().describe('False if it was confirmed meanwhile.') }),
+  },
   quoteMove: { http: 'POST /visits/:id/quote', ...own, idempotent: true, input: Move, output: Quote },
   reschedule: {
     http: 'POST /visits/:id/reschedule',
@@ -251,7 +258,7 @@ export const visitOperations = {
     input: Choice.extend({ ...Booker.shape, date: DateText }),
     output: WaitingEntry,
   },
-  waitingEntry: { http: 'POST /waiting/:id/read', ...own, idempotent: true, output: WaitingEntry },
+  waitingEntry: { http: 'POST /waiting/:id/read', ...own, idempotent: true, output: NamedWaitingEntry },
   confirmWaiting: { http: 'POST /waiting/:id/confirm', ...own },
   leaveWaitingList: { http: 'POST /waiting/:id/leave', ...own },
 } as const;

@@ -17,8 +17,8 @@ export const routesByAudience = {
   customer: { booking: 'book', chat: 'start' },
   barber: { booking: 'setHours' },
   'customer barber owner': {
-    authen:
-      'refresh changePassword deletions verifyEmail email setEmail setLanguage rememberDevice signOut',
+    authen: `refresh changePassword account deletions verifyEmail email setEmail setLanguage rememberDevice
+      signOut`,
     booking: 'hours slots appointments myVisits myRelatives',
     chat: 'mine connect overview',
   },
@@ -35,7 +35,7 @@ export const routesByAudience = {
     booking: `confirm decline complete noShow cancel visit otherTimes accept reschedule withdraw rate
       forgetGuest waitingEntry confirmWaiting leaveWaitingList feed setGuestLanguage rememberGuest
       reserveAsRegular acceptByCode quoteMove ratingMails setRatingMails ownTexts setOwnTexts
-      requestedVisit visitRequestedAsRegular relativesOf`,
+      requestedVisit visitRequestedAsRegular relativesOf declineHold`,
     chat: 'ticket messages markRead',
   },
   // These come last, because some of them remove the records.

@@ -157,7 +157,7 @@ function swapDialogAcceptance(shop, desk): void {
     await open(`/calendar?date=${shop.date(72)}`);
 
     await drag(entryOf('Lara'), { minutes: 105 });
-    await owner.inspect('swap-refused', 'Lara and Sid cannot swap.');
+    await owner.inspect('swap-refused', 'Lara and Sid cannot swap. Their lengths differ: 60 and 30 min');
     await owner.press('Go back');
     await owner.page.locator('.ghost').waitFor({ state: 'detached' });
   });

@@ -42,7 +42,11 @@ async function addAwkwardVisits(shop, transfer): Promise<void> {
   const rows = appointmentStates.map((state, index) => `2025-01-0${index + 1} 09:00Z,,Cut,${state}`);
   const answers = { 'barber:': `${barber.id}` };
   await transfer.store('appointments', ['start,customer,service,state', ...rows], { answers });
-  await transfer.store('customers', ['name,language,blocked', 'Never came,pt-BR,yes']);
+  await transfer.store('customers', [
+    'name,language,blocked,no_rating_mails,no_texts',
+    'Never came,pt-BR,yes,,yes',
+    'Not asked,,,yes,no',
+  ]);
   await owner.depart({ id: barber.id });
   await owner.removeService({ id: wash.id });
 }
@@ -53,6 +57,10 @@ export function roundTrip(shop, transfer): void {
     await addAwkwardVisits(shop, transfer());
     const files = await transfer().exported();
     expect(files.customers).toContain('Never came,,,,pt,yes,');
+    expect(parse(files.customers, { columns: true, bom: true }).slice(-2)).toMatchObject([
+      { name: 'Never came', no_rating_mails: '', no_texts: 'yes' },
+      { name: 'Not asked', no_rating_mails: 'yes', no_texts: '' },
+    ]);
     const visits = parse(files.appointments, { columns: true });
     expect(new Set(visits.map(({ state }) => state))).toEqual(new Set(appointmentStates));
     expect(visits.filter(({ note }) => note === "'-2 cm")).toMatchObject([

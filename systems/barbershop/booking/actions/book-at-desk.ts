@@ -3,8 +3,11 @@ import { permissionDeniedError, refusalError } from '../../responses.ts';
 import type { Appointment } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
 import type { Order } from '../core/orders.ts';
+import { searchKeyOf } from '../core/people.ts';
 import { dayMs } from '../core/periods.ts';
 import { appointmentTransitions } from '../core/transitions.ts';
+import { phoneReaderFor } from '../phones.ts';
+import { readSettings } from '../store/catalog.ts';
 import {
   addGuest,
   type CustomerRow,
@@ -23,11 +26,16 @@ import { type BookingContext, nowMsOf } from './context.ts';
 import type { DeskAccess } from './desk-access.ts';
 import { applyTransition } from './lifecycle.ts';
 
+interface WantedCustomer {
+  readonly customer_id?: number | undefined;
+  readonly customer?: Details | undefined;
+  readonly replaces_phone?: boolean | undefined;
+}
+
 /** Finds or adds the customer for whom staff book, and returns their id. */
 export async function admitAtDesk(
   tx: BookingTransaction,
-  customerId: number | undefined,
-  customer: Details | undefined,
+  { customer_id: customerId, customer, replaces_phone: replacesPhone }: WantedCustomer,
   access: DeskAccess,
   context: BookingContext,
 ): Promise<number> {
@@ -39,8 +47,22 @@ export async function admitAtDesk(
     return addGuest(tx, customer);
   }
   const known = await requireBookableCustomer(tx, knownId, access, context);
-  if (customer?.phone) await updateCustomer(tx, { ...known, phone: customer.phone });
+  const phone = customer?.phone ?? '';
+  if (phone === '' || (await isSamePhone(tx, known.phone, phone))) return known.id;
+
+  const isUndecided = known.phone !== '' && replacesPhone === undefined;
+  if (isUndecided) throw refusalError('other_phone', known.name, known.phone);
+  if (known.phone === '' || replacesPhone) await updateCustomer(tx, { ...known, phone });
   return known.id;
+}
+
+async function isSamePhone(from: BookingDatabaseReader, known: string, given: string): Promise<boolean> {
+  if (known === '') return false;
+  if (searchKeyOf(known) === searchKeyOf(given)) return true;
+
+  const readPhone = await phoneReaderFor((await readSettings(from)).country);
+  const number = readPhone(known);
+  return number !== undefined && number === readPhone(given);
 }
 
 interface WantedPlace {

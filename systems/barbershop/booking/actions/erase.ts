@@ -7,6 +7,7 @@ import { type UserDeletion, userDeletionActionDefaults } from '../../deletion/wi
 import { refusalError } from '../../responses.ts';
 import { type Appointment, isHold } from '../core/appointment.ts';
 import { rulesOfMode } from '../core/modes.ts';
+import { DeletionMailJob } from '../jobs.ts';
 import { writeAppointmentsOf } from '../store/appointment-writes.ts';
 import { openAppointmentsOf } from '../store/appointments.ts';
 import type { BookingTransaction } from '../store/database.ts';
@@ -50,6 +51,10 @@ export function bookingUserDeletionActions(
       ...userDeletionActionDefaults,
       async run({ tx, input, transactionId }) {
         await stopBookings(tx, input.userId, transactionId);
+        if (!input.graceS) return;
+
+        const erasesAtMs = Math.round(nowMsOf(parts) + input.graceS * 1_000);
+        await tx.enqueue(DeletionMailJob, { userId: input.userId, erasesAtMs });
       },
       compensate: ({ tx, input, transactionId }) => resumeBookings(tx, input.userId, transactionId),
     },

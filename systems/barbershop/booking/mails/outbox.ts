@@ -3,8 +3,9 @@ import { mailDeliveryOf } from '../../mail/settings.ts';
 import { mailedVisitOf } from '../actions/changes.ts';
 import type { BookingContext } from '../actions/context.ts';
 import { fetchRoster } from '../actions/roster.ts';
-import type { AppointmentMail, BarberMail, MailedVisit, WaitEndedMail } from '../jobs.ts';
+import type { AppointmentMail, BarberMail, DeletionMail, MailedVisit, WaitEndedMail } from '../jobs.ts';
 import { findAppointment } from '../store/appointments.ts';
+import { composeDeletionMail } from './deletion.ts';
 import { composeSeriesMail } from './series.ts';
 import { composeBarberMail } from './to-barbers.ts';
 import { composeAppointmentMail } from './to-customers.ts';
@@ -14,6 +15,7 @@ import { composeWaitEndedMail, composeWaitingMail } from './waiting-list.ts';
 export type MailRequest =
   | { readonly type: 'appointment'; readonly payload: AppointmentMail }
   | { readonly type: 'barber'; readonly payload: BarberMail }
+  | { readonly type: 'deletion'; readonly payload: DeletionMail }
   | { readonly type: 'waiting'; readonly payload: { readonly id: number } }
   | { readonly type: 'wait-ended'; readonly payload: WaitEndedMail };
 
@@ -25,6 +27,7 @@ async function compose(request: MailRequest, jobId: string, context: BookingCont
   if (mailDeliveryOf(context.config, roster.is_demo) === 'off') return 'late';
 
   const { type, payload } = await withCurrentTimes(request, context);
+  if (type === 'deletion') return composeDeletionMail(jobId, payload, context);
   if (type === 'waiting') return composeWaitingMail(payload.id, context);
   if (type === 'wait-ended') return composeWaitEndedMail(jobId, payload, context);
 

@@ -22,6 +22,9 @@ export async function composeWaitingMail(id: number, context: BookingContext): P
   const messages = await loadMessages((await readerOf(customer, context)).language, shop.settings);
   const { t } = messages;
   const day = dateText(DateTime.fromISO(entry.date), messages);
+
+  const paragraphs = [t('Confirm that you want to hear from us if a time becomes free on {day}.', { day })];
+  if (customer.is_provisional === 0) paragraphs.push(t('For {name}', { name: customer.name }));
   return {
     id: entry.token,
     personId: entry.customer_id,
@@ -29,7 +32,7 @@ export async function composeWaitingMail(id: number, context: BookingContext): P
     messages,
     to: customer.email,
     subject: `${t('Waiting list')}: ${day}`,
-    paragraphs: [t('Confirm that you want to hear from us if a time becomes free on {day}.', { day })],
+    paragraphs,
     action: { label: t('Join the waiting list'), url: pageLink(config, `/waiting/${id}`, entry.token) },
     closing: t('The same link takes you off the list. If you did not ask for this, ignore this mail.'),
   };

@@ -85,7 +85,7 @@ export function whenText(atMs: number, zone: string, messages: MessageCatalog): 
   return `${dateText(at, messages)}, ${clockText(at, messages)}`;
 }
 
-/** As on the page, a time that occurs twice when summer time ends has the name of its zone. */
+/** A time that occurs twice when summer time ends has the name of its zone. */
 export function clockText(at: DateTime, { clockLocale: locale }: MessageCatalog): string {
   if (locale === undefined) return at.toFormat('HH:mm');
 

@@ -1,3 +1,4 @@
+import type { CustomerRow } from './customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
 
 const tables = ['rating_opt_outs', 'text_opt_outs'] as const;
@@ -50,4 +51,14 @@ export const phonesWithTextOptOut = (from: BookingDatabaseReader): Promise<{ pho
     .innerJoin('customers', 'customers.id', 'customer_id')
     .select('phone')
     .distinct()
+    .execute();
+
+export const customersWithOptOut = (
+  from: BookingDatabaseReader,
+  table: OptOutTable,
+): Promise<CustomerRow[]> =>
+  from
+    .selectFrom('customers')
+    .selectAll()
+    .where('id', 'in', from.selectFrom(table).select('customer_id'))
     .execute();

@@ -1,12 +1,14 @@
 import { must } from 'holdfast/std';
 import { limits } from '../../contracts/files/limits.ts';
 import { isGuest } from '../../contracts/states.ts';
+import { type OptOuts, readOptOuts } from '../actions/opt-outs.ts';
 import { accountIdOf, searchKeyOf } from '../core/people.ts';
 import type { PhoneReader } from '../phones.ts';
 import { readAliases } from '../store/aliases.ts';
 import { type CustomerRow, withKeys } from '../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
 import { revokeDevices } from '../store/devices.ts';
+import { addOptOut } from '../store/opt-outs.ts';
 import { readShopUid } from '../store/shop.ts';
 import { customerPages, insertCustomers, newGuestIds, writeCustomer } from '../store/transfer.ts';
 import { CustomerIndex, type DirectoryEntry, takesAddress } from './customer-index.ts';
@@ -44,21 +46,23 @@ export class CustomerDirectory {
   static async read(from: BookingDatabaseReader, readPhone: PhoneReader): Promise<CustomerDirectory> {
     const directory = new CustomerDirectory(readPhone);
     const numberOf = await readCustomerNumbering(from);
+    const optOutsOf = await readOptOuts(from);
     const aliasesById = Map.groupBy(await readAliases(from), (alias) => alias.customer_id);
 
     for await (const page of customerPages(from)) {
       for (const row of page) {
+        const optOuts = optOutsOf(row);
         const aliases = (aliasesById.get(row.id) ?? []).flatMap((alias) => [
           {
-            person: personOf({ ...row, ...alias }),
+            person: personOf({ ...row, ...alias }, optOuts),
             exportedNumber: numberOf({ ...alias, id: alias.former_id }),
           },
-          { person: personOf({ ...row, name: alias.name }) },
+          { person: personOf({ ...row, name: alias.name }, optOuts) },
         ]);
         const hasAccount = accountIdOf(row) !== undefined;
         const entry = {
           id: row.id,
-          person: personOf(row),
+          person: personOf(row, optOuts),
           exportedNumber: numberOf(row),
           aliases,
           hasAccount,
@@ -122,6 +126,8 @@ export class CustomerDirectory {
       notes: notesWith(known.notes, [given.notes, otherEmail, otherPhone]),
       language: known.language ?? given.language,
       isBlocked: known.isBlocked || given.isBlocked,
+      refusesRatingMails: known.refusesRatingMails || given.refusesRatingMails,
+      refusesTexts: known.refusesTexts || given.refusesTexts,
     };
     if (Object.entries(additions).every(([key, value]) => known[key as keyof Person] === value))
       return false;
@@ -144,6 +150,7 @@ export class CustomerDirectory {
       else {
         await writeCustomer(tx, entry.id, columnsOf(entry.person));
         if (entry.person.isBlocked) await revokeDevices(tx, [entry.id]);
+        await storeOptOuts(tx, entry);
       }
     }
     this.#unsaved.clear();
@@ -153,6 +160,7 @@ export class CustomerDirectory {
     for (const [index, entry] of added.entries()) entry.id = ids[index];
     const rows = added.map(({ id, person }) => ({ id: must(id, 'an id'), ...columnsOf(person) }));
     await insertCustomers(tx, rows);
+    for (const entry of added) await storeOptOuts(tx, entry);
   }
 
   /** From here on, a namesake with another number is not taken for this customer. */
@@ -193,7 +201,13 @@ function notesWith(notes: string, additions: readonly string[]): string {
   return news.length > 0 ? asNotes([notes, ...news]) : notes;
 }
 
-const personOf = (row: CustomerRow): Person => ({
+async function storeOptOuts(tx: BookingTransaction, { id, person }: DirectoryEntry): Promise<void> {
+  if (person.refusesRatingMails) await addOptOut(tx, 'rating_opt_outs', must(id, 'an id'));
+  if (person.refusesTexts) await addOptOut(tx, 'text_opt_outs', must(id, 'an id'));
+}
+
+const personOf = (row: CustomerRow, optOuts: OptOuts): Person => ({
+  ...optOuts,
   name: row.name,
   email: row.email,
   phone: row.phone,

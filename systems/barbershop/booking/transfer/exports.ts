@@ -6,7 +6,7 @@ import { isGuest } from '../../contracts/states.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { fillAccountNames } from '../actions/accounts.ts';
 import type { BookingContext } from '../actions/context.ts';
-import { wantsRatingMails, wantsTexts } from '../actions/opt-outs.ts';
+import { readOptOuts, wantsRatingMails, wantsTexts } from '../actions/opt-outs.ts';
 import { fetchRoster } from '../actions/roster.ts';
 import { type Appointment, servicesOf } from '../core/appointment.ts';
 import { minuteMs } from '../core/periods.ts';
@@ -53,7 +53,7 @@ interface HeadingsOfField {
 }
 type AppointmentHeading = HeadingsOfField[TransferredField];
 
-const flagOf = (value: number | undefined): string => (value === 1 ? 'yes' : '');
+const flagOf = (value: number | boolean | undefined): string => (value ? 'yes' : '');
 
 export async function exportCustomers(after: number | undefined, context: DownloadContext): Promise<Blob> {
   const { database } = context;
@@ -61,6 +61,7 @@ export async function exportCustomers(after: number | undefined, context: Downlo
 
   const pages = exportedCustomerPages(database, after);
   const numberOf = await readCustomerNumbering(database);
+  const optOutsOf = await readOptOuts(database);
   return toFile<CustomerRow>('customers', pages, context, {
     name: (customer) => guardText(customerNameOf(customer)),
     email: ({ email }) => guardText(email ?? ''),
@@ -70,6 +71,8 @@ export async function exportCustomers(after: number | undefined, context: Downlo
     blocked: ({ is_blocked }) => flagOf(is_blocked),
     email_unconfirmed: ({ is_provisional }) => flagOf(is_provisional),
     customer_number: (customer) => guardText(numberOf(customer)),
+    no_rating_mails: (customer) => flagOf(optOutsOf(customer).refusesRatingMails),
+    no_texts: (customer) => flagOf(optOutsOf(customer).refusesTexts),
   });
 }
 

@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { isGuest } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
@@ -17,6 +17,12 @@ import { requestDeletion } from '../session/deletion.ts';
 import { type Session, sessionStore } from '../session/session.ts';
 import { useShopState } from '../shop/shop.tsx';
 import { isUpcoming, VisitSummary } from '../shop/visit-summary.tsx';
+
+const dayMs = 86_400_000;
+
+const staysBooked = translatable(
+  'These appointments stay booked when your account is gone. Cancel them first if nobody will come.',
+);
 
 const consequences = {
   open: translatable('Your account, appointments and conversations are deleted, also for the other side.'),
@@ -63,6 +69,7 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
           : t(consequences[mode])}
         {isAccepted && ` ${t('One moment …')}`}
       </p>
+      {isPending && <CancelledByPendingDeletion erasesAtMs={at.getTime()} />}
       {isPending && (
         <button type="button" className="main" onClick={() => attempt(keep)}>
           {t('Keep my account')}
@@ -85,7 +92,7 @@ interface ConfirmationProps {
 
 function Confirmation({ schedule, close }: ConfirmationProps) {
   const [problem, attempt] = useAsyncAction();
-  const loaded = useAsyncValue(loadVisitsOfRelatives);
+  const loaded = useAsyncValue(loadUpcomingVisits);
   if (loaded.value === undefined && !loaded.hasFailed) return <LoadingPlaceholder loaded={loaded} />;
 
   return (
@@ -95,7 +102,7 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
           {t('Appointments for other people stay booked. We could not check whether you have any.')}
         </p>
       ) : (
-        <StayingVisits visits={loaded.value} />
+        <ListedVisits visits={loaded.value.filter(isOfRelative)}>{t(staysBooked)}</ListedVisits>
       )}
       <p>{t('Deleting it now cannot be undone, and you must cancel your own appointments first.')}</p>
       {schedule && (
@@ -104,6 +111,12 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
             days: limits.graceDays,
           })}
         </p>
+      )}
+      {schedule && loaded.value === undefined && (
+        <p className="banner doubtful">{t('Your own appointments after that day are cancelled.')}</p>
+      )}
+      {schedule && (
+        <CancelledVisits visits={loaded.value} erasesAtMs={Date.now() + limits.graceDays * dayMs} />
       )}
       <ErrorMessage>{problem}</ErrorMessage>
       <div className="buttons">
@@ -123,29 +136,50 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
   );
 }
 
-async function loadVisitsOfRelatives(): Promise<Visit[]> {
+async function loadUpcomingVisits(): Promise<Visit[]> {
   if (sessionStore.value?.userType !== 'customer') return [];
 
   const { visits } = await bookingApi.myVisits();
-  return visits.filter(
-    (visit) => isGuest(visit.customer_id) && isUpcoming(visit) && visit.held_until === null,
-  );
+  return visits.filter((visit) => isUpcoming(visit) && visit.held_until === null);
 }
 
 /** A deletion cancels nothing for a child, and afterwards no account shows their appointments. */
-function StayingVisits({ visits }: { readonly visits: readonly Visit[] }) {
+const isOfRelative = (visit: Visit): boolean => isGuest(visit.customer_id);
+
+function CancelledByPendingDeletion({ erasesAtMs }: { readonly erasesAtMs: number }) {
+  const { value } = useAsyncValue(loadUpcomingVisits, limits.appointmentsRefreshMs);
+  return <CancelledVisits visits={value} erasesAtMs={erasesAtMs} />;
+}
+
+interface CancelledVisitsProps {
+  readonly visits: readonly Visit[] | undefined;
+  readonly erasesAtMs: number;
+}
+
+function CancelledVisits({ visits = [], erasesAtMs }: CancelledVisitsProps) {
+  const later = visits.filter((visit) => !isOfRelative(visit) && Date.parse(visit.ends_at) > erasesAtMs);
+  return (
+    <ListedVisits visits={later}>
+      {t('These appointments are cancelled when your account is deleted:')}
+    </ListedVisits>
+  );
+}
+
+interface ListedVisitsProps {
+  readonly visits: readonly Visit[];
+  /** What becomes of them. */
+  readonly children: ReactNode;
+}
+
+function ListedVisits({ visits, children }: ListedVisitsProps) {
   if (visits.length === 0) return null;
   return (
     <>
-      <p className="banner doubtful">
-        {t(
-          'These appointments stay booked when your account is gone. Cancel them first if nobody will come.',
-        )}
-      </p>
+      <p className="banner doubtful">{children}</p>
       <ul className="rows">
         {visits.map((visit) => (
           <li key={visit.id}>
-            <VisitSummary visit={visit} showsCustomer />
+            <VisitSummary visit={visit} showsCustomer={isOfRelative(visit)} />
             <Link to={`/visit/${visit.id}`}>{t('Reschedule or cancel')}</Link>
           </li>
         ))}

@@ -2,6 +2,7 @@ import { useCallback } from 'react';
 import { ActionButton } from '../controls/actions.tsx';
 import { ErrorMessage, Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
 import { currentLanguage, t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
 import { useStore } from '../foundation/store.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { unsentEmail } from '../session/account.ts';
@@ -45,6 +46,17 @@ export function EmailAddress({ userId }: { readonly userId: number }) {
         <SubmitButton>{t('Send confirmation link')}</SubmitButton>
       </Form>
     </section>
+  );
+}
+
+/** Reminds a customer who has just signed up, until they have opened the link. */
+export function UnopenedLinkNotice() {
+  const { value } = useAsyncValue(authenApi.email, limits.appointmentsRefreshMs);
+  if (!value?.pending || value.verified) return null;
+  return (
+    <p className="unopened-link" role="status">
+      {t('Open the link that we sent to {email}.', { email: value.pending })}
+    </p>
   );
 }
 

@@ -1,6 +1,7 @@
 import { Settings } from 'luxon';
 import { type ReactNode, useEffect } from 'react';
 import { AccountPage } from '../account/account.tsx';
+import { UnopenedLinkNotice } from '../account/email.tsx';
 import { BarbersPage } from '../barbers/barbers.tsx';
 import { BookingPage } from '../booking/book.tsx';
 import { UnreadBadge } from '../chats/chat-list.tsx';
@@ -11,6 +12,7 @@ import { currentRoute } from '../foundation/address.ts';
 import { currentLocale, messageStore } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
 import { useStore } from '../foundation/store.ts';
+import { userWithSentLink } from '../session/account.ts';
 import { getRefreshedSession } from '../session/clients.ts';
 import { PasswordDialog } from '../session/fresh-session.tsx';
 import type { Session } from '../session/session.ts';
@@ -45,12 +47,14 @@ export function SignedIn({
 }) {
   const path = useStore(currentRoute);
   const unread = (useStore(chatListStore) ?? []).reduce((sum, chat) => sum + chat.unread, 0);
+  // The account's own page says it already.
+  const remindsOfLink = useStore(userWithSentLink) === session.userId && path !== '/account';
   useRefreshing();
   return (
     <Frame
       visitor={session.userType}
       chatBadge={<UnreadBadge count={unread} max={99} />}
-      notices={session.userType === 'admin' && <OwnerWarnings />}
+      notices={session.userType === 'admin' ? <OwnerWarnings /> : remindsOfLink && <UnopenedLinkNotice />}
     >
       {children ?? privatePageAt(path, session)}
       <PasswordDialog session={session} />

@@ -10,7 +10,6 @@ import { errorCodeOf } from '../foundation/problems.ts';
 import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
 import { PrivacyLink } from '../shop/legal.tsx';
 import { reloadShop, useShop } from '../shop/shop.tsx';
-import { plusHours } from '../shop/shop-format.ts';
 import {
   AccountNeeded,
   type BookerProps,
@@ -21,6 +20,7 @@ import {
   PhoneField,
   personIn,
 } from './booker.tsx';
+import { cutoffText } from './cutoff.ts';
 import { newRequestId } from './request-id.ts';
 import { StepLayout } from './step-layout.tsx';
 import { goToStep } from './steps.ts';
@@ -85,7 +85,6 @@ function DetailsForm({ order, booker, refused }: DetailsFormProps) {
 
   const { draft, finish } = booker;
   const regular = isForOther ? null : booker.regular;
-  const hours = shop.settings.cutoff_hours ?? 0;
 
   async function book(fields: FormValues): Promise<void> {
     const wanted = { ...order, ...personIn(fields), note: fields.note, request_id: requestId };
@@ -117,17 +116,9 @@ function DetailsForm({ order, booker, refused }: DetailsFormProps) {
       {regular?.has_phone === false && <PhoneField draft={draft} />}
       <FormField label={t('Note for your barber (optional)')} {...keptIn(draft, 'note')} required={false} />
       <small>
-        {hours > 0 && cutoffText(order.starts_at, hours)} <PrivacyLink />
+        {cutoffText(order.starts_at)} <PrivacyLink />
       </small>
       <SubmitButton>{t('Book this time')}</SubmitButton>
     </Form>
   );
-}
-
-function cutoffText(startsAt: string, hours: number): string {
-  if (Date.parse(plusHours(startsAt, -hours)) < Date.now())
-    return t('This time is so soon that you cannot change or cancel it online once it is confirmed.');
-  return t('You can change or cancel online until {hours, plural, one {# hour} other {# hours}} before.', {
-    hours,
-  });
 }

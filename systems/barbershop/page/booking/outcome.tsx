@@ -13,6 +13,7 @@ import { isUpcoming, stateText } from '../shop/visit-summary.tsx';
 import { AddToCalendar } from './add-to-calendar.tsx';
 import type { BookerProps } from './booker.tsx';
 import { ConfirmByCode, MissingMailHint } from './confirm-by-code.tsx';
+import { isPastCutoff } from './cutoff.ts';
 import { goToStep } from './steps.ts';
 import { VisitTicket } from './ticket.tsx';
 
@@ -100,11 +101,14 @@ function headerOf(
 ): { icon: IconName; title: string; lead?: string } {
   if (!upcomingAppointmentStates.includes(visit.state))
     return { icon: 'calendar', title: stateText(visit) };
+
+  const isFinal = visit.state === 'confirmed' && isPastCutoff(visit.starts_at);
+  const tooLate = t('It is too late to change this appointment online. Please call the shop.');
   if (kind === 'accepted')
     return {
       icon: 'check',
       title: t('Thank you for confirming'),
-      lead: t('The link in your mail shows your booking, and lets you change it.'),
+      lead: isFinal ? tooLate : t('The link in your mail shows your booking, and lets you change it.'),
     };
   if (visit.state === 'requested')
     return {
@@ -115,6 +119,8 @@ function headerOf(
   return {
     icon: 'check',
     title: t('You are booked'),
-    lead: t('We are mailing you a link to reschedule or cancel.'),
+    lead: isFinal
+      ? t('We are mailing you the details. To change or cancel, please call the shop.')
+      : t('We are mailing you a link to reschedule or cancel.'),
   };
 }

@@ -1,7 +1,7 @@
 import { DateTime } from 'luxon';
 import { sourceLanguage, translatable } from '../../languages/source.ts';
 import { currentLanguage, t } from '../foundation/language.ts';
-import { whenText } from '../shop/shop-format.ts';
+import { clockFormat, dayText } from '../shop/shop-format.ts';
 import type { Message } from './wire.ts';
 
 /** The sender of the shop's notices about appointments. */
@@ -23,7 +23,9 @@ export function messageTextOf({ user_id: senderId, text }: Pick<Message, 'user_i
 
   const [, news = '', time = '', zone = ''] = /^Appointment (\w+): (.+) \((.+)\)\.$/.exec(text) ?? [];
   const label = labels[news];
-  return label === undefined
-    ? text
-    : `${t(label)}: ${whenText(DateTime.fromSQL(time, { zone }).toISO() ?? '')}`;
+  if (label === undefined) return text;
+
+  // The time is local already. Converting it would apply the browser's rules for that zone.
+  const clock = DateTime.fromSQL(time, { zone: 'UTC' }).toLocaleString(clockFormat);
+  return `${t(label)}: ${dayText(time.slice(0, 10))}, ${clock} (${zone})`;
 }

@@ -3,6 +3,7 @@ import {
   type ComponentProps,
   createContext,
   type FormEvent,
+  type MouseEvent,
   type ReactNode,
   use,
   useId,
@@ -154,13 +155,24 @@ export const Checkbox = ({ children, ...input }: ComponentProps<'input'>) => (
   </label>
 );
 
+/** The second click of a double click would answer a question that the first has only just raised. */
+function ignoreSecondClick(event: MouseEvent): void {
+  if (event.detail > 1) event.preventDefault();
+}
+
 /** The submit button, with the form-level error above it. */
 export function SubmitButton({ children }: { readonly children: string }) {
   const { isBusy, problem } = use(State);
   return (
     <>
       <ErrorMessage>{problem}</ErrorMessage>
-      <button type="submit" className="main" aria-disabled={isBusy} data-busy={isBusy || undefined}>
+      <button
+        type="submit"
+        className="main"
+        aria-disabled={isBusy}
+        data-busy={isBusy || undefined}
+        onClick={ignoreSecondClick}
+      >
         {children}
       </button>
     </>

@@ -4,7 +4,8 @@ import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop/shop.tsx';
 import { inShop } from '../shop/shop-time.ts';
 import { otherTermsOf, TermsOffer } from './other-terms.tsx';
-import { localTimeOf, PlacementForm, useBarberChoice } from './placement-form.tsx';
+import { minutesOf, periodFrom } from './periods.ts';
+import { type LocalTime, localTimeOf, PlacementForm, startOf, useBarberChoice } from './placement-form.tsx';
 import { asSeen, type VisitFormProps } from './seen.ts';
 import { type ReachableCustomer, Telling, tellingIn } from './telling.tsx';
 
@@ -27,11 +28,24 @@ export function MoveForm({ visit, customer, settle }: MoveFormProps) {
     [visit, hasOtherTerms],
   );
 
+  const [chosen, chooseTime] = useState<LocalTime>();
+  const when = chosen ?? localTimeOf(inShop(visit.starts_at));
+  const period = periodFrom(startOf(when) ?? visit.starts_at, terms?.minutes ?? minutesOf(visit));
+  const hasBegun = Date.parse(period.starts_at) <= Date.now();
+  // A mail is sent until the visit has ended.
+  const hasEnded = Date.parse(period.ends_at) <= Date.now();
+
   return (
     <PlacementForm
       action={t('Move appointment')}
-      {...{ order, barberId, chooseBarber }}
-      proposed={localTimeOf(inShop(visit.starts_at))}
+      {...{ order, barberId, chooseBarber, when, chooseTime }}
+      warning={
+        hasBegun && (
+          <p className="banner doubtful" role="status">
+            {hasEnded ? t('This time is in the past, so no mail is sent.') : t('This time is in the past.')}
+          </p>
+        )
+      }
       barberField={
         offered && <TermsOffer barber={barber} terms={offered} isTaken={takesOffer} take={setTakesOffer} />
       }
@@ -41,7 +55,7 @@ export function MoveForm({ visit, customer, settle }: MoveFormProps) {
         )
       }
     >
-      <Telling customer={customer} isMailed />
+      <Telling customer={customer} isMailed={!hasEnded} />
     </PlacementForm>
   );
 }

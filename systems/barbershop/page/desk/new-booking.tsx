@@ -1,7 +1,6 @@
 import { type ReactNode, useCallback, useMemo, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
-import { newRequestId } from '../booking/request-id.ts';
 import { FormField } from '../controls/form.tsx';
 import { t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
@@ -14,6 +13,7 @@ import { servicesWithIds } from '../shop/terms.ts';
 import { ServiceChoice } from './choices.tsx';
 import { KnownCustomers } from './known-customers.tsx';
 import { type LocalTime, localTimeOf, PlacementForm, useBarberChoice } from './placement-form.tsx';
+import { useBookingSender } from './use-booking-sender.tsx';
 
 interface NewBookingProps {
   readonly date: string;
@@ -38,7 +38,6 @@ export function NewBookingForm({
   const bookedIds = like?.services.map(({ id }) => id) ?? [];
   const [serviceIds, setServiceIds] = useState(() => servicesWithIds(shop, bookedIds).map(({ id }) => id));
   const [known, setKnown] = useState(customer);
-  const [requestId] = useState(newRequestId);
   const [barberId, chooseBarber] = useBarberChoice(
     wantedId ?? like?.employee_id ?? sessionStore.value?.userId,
   );
@@ -48,37 +47,23 @@ export function NewBookingForm({
   const nextFree = useNextFreeTime(isRepeat ? order : undefined, barberId);
   const { time } = localTimeOf(startsAt ? inShop(startsAt) : shopNow());
   const [preset] = useState({ date, time: isRepeat ? '' : time });
+  const [chosen, chooseTime] = useState<LocalTime>();
+  const { send, question, withdrawQuestion } = useBookingSender(serviceIds, known, done);
   const [foldsServices] = useState(serviceIds.length > 0);
   const serviceChoice = <ServiceChoice chosen={serviceIds} choose={setServiceIds} />;
 
   return (
     <PlacementForm
       action={t('Add booking')}
-      {...{ order, barberId, chooseBarber }}
-      proposed={nextFree ?? preset}
+      {...{ order, barberId, chooseBarber, chooseTime, send }}
+      when={chosen ?? nextFree ?? preset}
+      warning={question}
       lastField={
         <FormField label={t('Note (optional; the customer sees it)')} name="note" required={false} />
       }
-      send={(placement, fields) => {
-        const details = {
-          name: fields['customer.name']?.trim() || t('Walk-in'),
-          email: fields['customer.email'] || null,
-          phone: fields['customer.phone'],
-        };
-        const who = known ? { customer_id: known.id } : { customer: details };
-        return bookingApi
-          .enter({
-            ...placement,
-            ...who,
-            service_ids: serviceIds,
-            note: fields.note,
-            request_id: requestId,
-          })
-          .then(done);
-      }}
     >
       {known === undefined ? (
-        <NewCustomerFields pick={setKnown} />
+        <NewCustomerFields pick={setKnown} changed={withdrawQuestion} />
       ) : (
         <div className="heading">
           <p>
@@ -120,7 +105,13 @@ function FoldedServices({ ids, children }: { readonly ids: number[]; readonly ch
   );
 }
 
-function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => void }) {
+interface NewCustomerFieldsProps {
+  readonly pick: (customer: Customer) => void;
+  /** Says that the fields may now mean another person. */
+  readonly changed: () => void;
+}
+
+function NewCustomerFields({ pick, changed }: NewCustomerFieldsProps) {
   const [name, setName] = useState('');
   const [phone, setPhone] = useState('');
   return (
@@ -132,6 +123,7 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
         required={false}
         autoComplete="off"
         onChange={({ target }) => setName(target.value)}
+        onInput={changed}
       />
       <KnownCustomers text={name} pick={pick} />
       <div className="pair">
@@ -147,6 +139,7 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
           label={t('Email (optional)')}
           name="customer.email"
           type="email"
+          onInput={changed}
           required={false}
           autoComplete="off"
         />

@@ -29,23 +29,28 @@ export function useBarberChoice(wantedId: number | undefined): [number, (id: num
   return useState((barbers.find(({ id }) => id === wantedId) ?? barbers[0])?.id ?? 0);
 }
 
+export interface WantedPlace {
+  readonly employee_id: number;
+  readonly starts_at: string;
+  readonly outside_hours: boolean;
+}
+
 interface PlacementFormProps {
   readonly barberId: number;
   readonly chooseBarber: (id: number) => void;
-  /** The fields follow it until the user chooses a date or a time. */
-  readonly proposed: LocalTime;
+  readonly when: LocalTime;
+  readonly chooseTime: (when: LocalTime) => void;
   readonly action: string;
   /** What the free times are for. It must be a stable object. */
   readonly order: { readonly service_ids?: number[]; readonly visit_id?: number };
-  readonly send: (
-    placement: { employee_id: number; starts_at: string; outside_hours: boolean },
-    fields: FormValues,
-  ) => Promise<unknown>;
+  readonly send: (placement: WantedPlace, fields: FormValues) => Promise<unknown>;
   readonly children?: ReactNode;
   /** It follows the choice of the barber. */
   readonly barberField?: ReactNode;
   /** It follows the time, which thereby stands higher in a long form. */
   readonly lastField?: ReactNode;
+  /** It stands above the button, and so is always in view. */
+  readonly warning?: ReactNode;
 }
 
 /** Asks for a barber and a time. A closed time is refused once, and can then be allowed. */
@@ -58,11 +63,11 @@ export function PlacementForm({
   lastField,
   barberId,
   chooseBarber,
-  proposed,
+  when: { date, time },
+  chooseTime: choose,
+  warning,
 }: PlacementFormProps) {
   const { barbers } = useShop();
-  const [chosen, choose] = useState<LocalTime>();
-  const { date, time } = chosen ?? proposed;
   const [wasClosed, setWasClosed] = useState(false);
   if (barbers.length === 0) return <p>{t('No barber has working hours yet. Set them first.')}</p>;
 
@@ -111,6 +116,7 @@ export function PlacementForm({
       {/* It stays in view, and so repeats the fields that may have scrolled out of it. */}
       <div className="form-end">
         <small>{[barbers.find(({ id }) => id === barberId)?.name, whenText(date, time)].join(' · ')}</small>
+        {warning}
         {wasClosed && <Checkbox name="outside_hours">{t('Allow this time anyway')}</Checkbox>}
         <SubmitButton>{action}</SubmitButton>
       </div>
@@ -118,8 +124,12 @@ export function PlacementForm({
   );
 }
 
+/** Null while a field is empty. */
+export const startOf = ({ date, time }: LocalTime): string | null =>
+  date === '' || time === '' ? null : inShop(`${date}T${time}`).toISO();
+
 function whenText(date: string, time: string): string {
-  const start = date === '' || time === '' ? null : inShop(`${date}T${time}`).toISO();
+  const start = startOf({ date, time });
   return start === null ? t('Choose a time') : `${dayText(start, 'short')}, ${clockText(start)}`;
 }
 

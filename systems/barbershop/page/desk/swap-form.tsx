@@ -1,4 +1,4 @@
-import { ApiError } from 'holdfast/client';
+import { ApiError, HoldfastError } from 'holdfast/client';
 import { useCallback, useState } from 'react';
 import type { Visit } from '../../contracts/visits.ts';
 import { Checkbox, ErrorMessage, Form, type FormValues, SubmitButton } from '../controls/form.tsx';
@@ -7,7 +7,7 @@ import { userFacingErrorMessageOf } from '../foundation/problems.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
 import { moneyText, nameText } from '../shop/shop-format.ts';
-import type { Period } from './periods.ts';
+import { minutesOf, type Period } from './periods.ts';
 import { Placement } from './placement.tsx';
 import { explainOverlap } from './placement-form.tsx';
 import { asSeen, type VisitFormProps } from './seen.ts';
@@ -21,13 +21,14 @@ interface SwapFormProps extends VisitFormProps {
 /** Shows where a swap would put two visits. A closed time is refused once, and can then be allowed. */
 export function SwapForm({ visit, other, settle, back }: SwapFormProps) {
   const [wasClosed, setWasClosed] = useState(false);
+  const [minutes, otherMinutes] = [chairMinutesOf(visit), chairMinutesOf(other)];
   const loadPlaces = useCallback(
     () =>
       bookingApi
         .previewSwap({ id: visit.id, other_id: other.id })
-        .catch(explainOverlap)
+        .catch((error: unknown) => explainMisfit(error, minutes, otherMinutes))
         .catch(userFacingErrorMessageOf),
-    [visit.id, other.id],
+    [visit.id, other.id, minutes, otherMinutes],
   );
   const places = useAsyncValue(loadPlaces).value;
   const backButton = (
@@ -69,7 +70,7 @@ export function SwapForm({ visit, other, settle, back }: SwapFormProps) {
       );
     } catch (error) {
       if (error instanceof ApiError && error.reason === 'closed') setWasClosed(true);
-      explainOverlap(error);
+      explainMisfit(error, minutes, otherMinutes);
     }
   }
 
@@ -85,6 +86,21 @@ export function SwapForm({ visit, other, settle, back }: SwapFormProps) {
         </div>
       </div>
     </Form>
+  );
+}
+
+const chairMinutesOf = (visit: Visit): number => Math.round(minutesOf(visit)) + visit.cleanup_minutes;
+
+function explainMisfit(error: unknown, one: number, other: number): never {
+  const isTaken = error instanceof ApiError && error.reason === 'taken';
+  if (!isTaken || one === other) return explainOverlap(error);
+
+  throw new HoldfastError(
+    'aborted',
+    t('Their lengths differ: {one} and {other} min, with the clean-up. The longer one does not fit.', {
+      one,
+      other,
+    }),
   );
 }
 

@@ -2,8 +2,14 @@ import { FormField } from '../controls/form.tsx';
 import { t } from '../foundation/language.ts';
 import { useShopState } from '../shop/shop.tsx';
 
+interface AccountFieldsProps {
+  readonly email?: string | undefined;
+  /** Whether the account cannot book without a confirmed address. */
+  readonly needsEmail?: boolean;
+}
+
 /** No field has a `maxLength`, which would cut a name silently. The server says what is too long. */
-export function AccountFields({ email }: { readonly email?: string | undefined }) {
+export function AccountFields({ email, needsEmail = false }: AccountFieldsProps) {
   const shop = useShopState().value;
   return (
     <>
@@ -21,13 +27,17 @@ export function AccountFields({ email }: { readonly email?: string | undefined }
       />
       {shop !== undefined && shop.mail !== 'off' && (
         <FormField
-          label={t('Email (optional)')}
+          label={needsEmail ? t('Email') : t('Email (optional)')}
           name="email"
           type="email"
           autoComplete="email"
-          required={false}
+          required={needsEmail}
           defaultValue={email}
-          hint={t('We mail you a link to confirm it. It lets you back in if you are locked out.')}
+          hint={
+            needsEmail
+              ? t('We mail you a link, which you must open before you can book.')
+              : t('We mail you a link. Open it to get our mails, and to get back in if you are locked out.')
+          }
         />
       )}
     </>

@@ -1,3 +1,4 @@
+import { useState } from 'react';
 import { BarberRatings } from '../barbers/board.tsx';
 import { Checkbox, Form, FormField, SubmitButton } from '../controls/form.tsx';
 import { Link, linkTo } from '../controls/link.tsx';
@@ -58,7 +59,9 @@ export function SignIn({ reason = t('Sign in to your account.') }: { readonly re
 }
 
 function SignUp() {
-  const isOpen = useShopState().value?.mode !== 'managed';
+  const shop = useShopState().value;
+  const isOpen = shop?.mode !== 'managed';
+  const [isCustomer, setCustomer] = useState(true);
   return (
     <Form send={(fields) => signUp(fields as unknown as SignUpFormValues)}>
       <PageHeading>{t('Take a seat')}</PageHeading>
@@ -67,14 +70,22 @@ function SignUp() {
         <fieldset className="choice">
           <legend>{t('I am here')}</legend>
           <label>
-            <input type="radio" name="user_type" value="customer" defaultChecked /> {t('for a haircut')}
+            <input
+              type="radio"
+              name="user_type"
+              value="customer"
+              defaultChecked
+              onChange={() => setCustomer(true)}
+            />{' '}
+            {t('for a haircut')}
           </label>
           <label>
-            <input type="radio" name="user_type" value="employee" /> {t('to cut hair')}
+            <input type="radio" name="user_type" value="employee" onChange={() => setCustomer(false)} />{' '}
+            {t('to cut hair')}
           </label>
         </fieldset>
       )}
-      <AccountFields />
+      <AccountFields needsEmail={isCustomer && shop?.settings.verified_email_required === true} />
       <SubmitButton>{t('Sign up')}</SubmitButton>
       <p>
         {t('Been here before?')} <Link to="/signin">{t('Sign in')}</Link>

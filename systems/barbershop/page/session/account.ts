@@ -12,8 +12,11 @@ import { dropSession, sessionStore, storeSession } from './session.ts';
 
 /** Operations on the signed-in user's own account. */
 
-export async function signIn(username: string, password: string, remembers = true): Promise<void> {
-  await beginSession({ ...(await anonymousAuthenApi.signIn({ username, password })), username }, remembers);
+/** `login` is a username or an address. The session keeps the username, because an address can change. */
+export async function signIn(login: string, password: string, remembers = true): Promise<void> {
+  const issued = await anonymousAuthenApi.signIn({ username: login, password });
+  const { username } = await anonymousAuthenApi.account(undefined, withBearerToken(issued.token));
+  await beginSession({ ...issued, username }, remembers);
 }
 
 interface IssuedSession {
@@ -89,11 +92,15 @@ interface UnsentEmail {
 
 export const unsentEmail = new ObservableStore<UnsentEmail | undefined>(undefined);
 
+/** The new account to whose address a link was sent from this page. */
+export const userWithSentLink = new ObservableStore<number | undefined>(undefined);
+
 /** The new account exists whether or not this succeeds. After a failure, its page keeps the address. */
 export async function offerEmail(email: string | undefined): Promise<void> {
   if (!email) return;
   try {
     await authenApi.setEmail({ email, language: currentLanguage() });
+    userWithSentLink.set(sessionStore.value?.userId);
   } catch (error) {
     unsentEmail.set({
       userId: sessionStore.value?.userId,
@@ -129,7 +136,12 @@ export async function changePassword(from: string, to: string): Promise<void> {
   // The username is read first, because another tab may notice that the session has ended and clear it.
   const { username, isRemembered = false } = sessionStore.value ?? {};
   await authenApi.changePassword({ password: from, new_password: to }).catch(asFieldProblems);
-  if (username !== undefined) await signIn(username, to, isRemembered);
+  if (username === undefined) return;
+
+  // The password has changed, whatever becomes of this.
+  await signIn(username, to, isRemembered).catch(() =>
+    dropSession(t('Your password is changed. Sign in with the new one.')),
+  );
 }
 
 export async function deleteAccount(): Promise<void> {

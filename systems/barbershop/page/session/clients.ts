@@ -63,12 +63,18 @@ export async function getRefreshedSession(): Promise<Session | undefined> {
   return sessionStore.value;
 }
 
+interface Renewal {
+  readonly token: string;
+  readonly username?: string;
+}
+
 async function refresh(current: Session): Promise<void> {
   try {
-    const { token } =
+    const { token, username = current.username }: Renewal =
       (await resume(current)) ??
       (await anonymousAuthenApi.refresh(undefined, withBearerToken(current.token)));
-    if (sessionStore.value?.userId === current.userId) storeSession({ ...sessionStore.value, token });
+    if (sessionStore.value?.userId === current.userId)
+      storeSession({ ...sessionStore.value, token, username });
   } catch (error) {
     // The old token may still be valid for a while, during which the refresh is retried.
     if (errorCodeOf(error) === 'unauthenticated') dropSession(t(ended));
@@ -76,7 +82,7 @@ async function refresh(current: Session): Promise<void> {
 }
 
 /** Gets a token for the cookie. Returns undefined if the browser has no valid cookie of this user. */
-async function resume({ isRemembered, userId }: Session): Promise<{ token: string } | undefined> {
+async function resume({ isRemembered, userId }: Session): Promise<Renewal | undefined> {
   if (!isRemembered) return undefined;
   try {
     const issued = await anonymousAuthenApi.resumeSession();

@@ -2,6 +2,7 @@ import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
 import { currentLocale, t } from '../foundation/language.ts';
 import { shopSettings } from './shop.tsx';
+import { shopOffsetMs, shopOffsetName } from './shop-offset.ts';
 
 const dayMs = 86_400_000;
 const hourMs = 3_600_000;
@@ -15,13 +16,13 @@ export function formatInShop(
   options: Intl.DateTimeFormatOptions,
   locale = currentLocale(),
 ): string {
-  const timeZone = text.includes('T') ? shopSettings()?.time_zone : 'UTC';
-  const key = JSON.stringify([locale, timeZone, options]);
-  const formatter = formatters.get(key) ?? new Intl.DateTimeFormat(locale, { ...options, timeZone });
+  const key = JSON.stringify([locale, options]);
+  const formatter = formatters.get(key) ?? new Intl.DateTimeFormat(locale, { ...options, timeZone: 'UTC' });
   formatters.set(key, formatter);
 
   const atMs = Date.parse(text);
-  return Number.isNaN(atMs) ? text : formatter.format(atMs);
+  if (Number.isNaN(atMs)) return text;
+  return formatter.format(text.includes('T') ? atMs + shopOffsetMs(atMs) : atMs);
 }
 
 export function shopDateOf(text: string): string {
@@ -47,7 +48,7 @@ export function clockText(text: string): string {
   const isAmbiguous = clockChangesInHours.some(
     (hours) => formatInShop(plusHours(text, hours), clockFormat) === clock,
   );
-  return isAmbiguous ? formatInShop(text, { ...clockFormat, timeZoneName: 'short' }) : clock;
+  return isAmbiguous ? `${clock} ${shopOffsetName(Date.parse(text))}` : clock;
 }
 
 export function dayText(text: string, length: 'long' | 'short' = 'long'): string {

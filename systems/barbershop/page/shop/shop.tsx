@@ -35,6 +35,8 @@ export const useShopState = () => useStore(shopStore);
 
 export const shopSettings = (): Shop['settings'] | undefined => shopStore.value.value?.settings;
 
+export const shopClock = (): Shop['clock'] | undefined => shopStore.value.value?.clock;
+
 /** Returns the shop to a component inside `WithShop`. */
 export const useShop = (): Shop => useShopState().value as Shop;
 

@@ -21,6 +21,8 @@ export const fieldLabels: Readonly<Record<ImportField, string>> = {
   customer_note: translatable('The customer’s own note (they see it)'),
   language: translatable('Language'),
   blocked: translatable('Blocked (yes or no)'),
+  no_rating_mails: translatable('Wants no rating mails (yes or no)'),
+  no_texts: translatable('Wants no text messages (yes or no)'),
   date: translatable('Date'),
   start: translatable('Start'),
   end: translatable('End'),

@@ -1,4 +1,5 @@
 import { useCallback, useState } from 'react';
+import { cutoffText, isPastCutoff } from '../booking/cutoff.ts';
 import { QuotedTerms } from '../booking/quoted-terms.tsx';
 import { TimePicker } from '../booking/time-picker.tsx';
 import { asQuoted, useQuote } from '../booking/use-quote.ts';
@@ -18,7 +19,7 @@ export function Changes(props: VisitProps) {
   const [isMoving, setMoving] = useState(false);
   const hasCutoff = visit.state === 'confirmed' && hours > 0;
   const cutoff = plusHours(visit.starts_at, -hours);
-  if (hasCutoff && Date.parse(cutoff) < Date.now())
+  if (hasCutoff && isPastCutoff(visit.starts_at))
     return (
       <p className="banner">
         {t('It is too late to change this appointment online. Please call the shop.')}
@@ -119,6 +120,7 @@ function MoveDialog({ visit, access, changed, time, barberId, close }: MoveDialo
       {problem && <ErrorMessage>{problem}</ErrorMessage>}
       {quote && <QuotedTerms quote={quote} services={servicesText(visit)} time={time} />}
       {quote && <small>{t('This replaces {when}.', { when: whenText(visit.starts_at) })}</small>}
+      {quote && isPastCutoff(time) && <p className="banner doubtful">{cutoffText(time)}</p>}
       {quote && (
         <ActionButton className="main" run={() => move(asQuoted(quote))}>
           {t('Move to this time')}

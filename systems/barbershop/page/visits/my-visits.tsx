@@ -23,9 +23,12 @@ export function MyVisitsPage() {
       {visits === undefined && <LoadingPlaceholder loaded={loaded} />}
       {visits?.length === 0 && <EmptyStateNotice>{t('You have no appointments.')}</EmptyStateNotice>}
       <ul className="rows">
-        {waiting.map(({ id, date }) => (
+        {waiting.map(({ id, date, customer }) => (
           <li key={`waiting ${id}`}>
-            <p>{t('You are on the waiting list for {day}.', { day: dayText(date) })}</p>
+            <div className="summary">
+              <p>{t('You are on the waiting list for {day}.', { day: dayText(date) })}</p>
+              <p>{t('For {name}', { name: customer })}</p>
+            </div>
             <ActionButton run={() => bookingApi.leaveWaitingList({ id }).finally(loaded.reload)}>
               {t('Leave the list')}
             </ActionButton>

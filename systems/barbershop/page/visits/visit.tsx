@@ -27,6 +27,7 @@ export function VisitPage({ id, token }: Access) {
     limits.appointmentsRefreshMs,
   );
   const [farewell, setFarewell] = useState<string>();
+  const [isDeclineLate, setDeclineLate] = useState(false);
   const { value: visit, reload: changed } = loaded;
   useLanguageForMails(access);
 
@@ -45,30 +46,41 @@ export function VisitPage({ id, token }: Access) {
   if (visit === null)
     return (
       <EndPage title={t('This link no longer works')}>
-        {t('It has expired, or was not copied whole.')}{' '}
-        {t('A time that is not confirmed in time is released.')}
+        {t('It has expired, was replaced, or was not copied whole.')}{' '}
+        {t('That cancels no confirmed appointment: use the link in our latest mail, or ask the shop.')}{' '}
+        {t('If you never confirmed your booking, please book again.')}
       </EndPage>
     );
 
   const api = apiFor(access);
   const isHeld = visit.held_until !== null;
+
+  async function decline(): Promise<void> {
+    const { is_released: isReleased } = await api.declineHold(access);
+    if (isReleased) return setFarewell(t('The time is released.'));
+
+    setDeclineLate(true);
+    await loaded.reloadAndWait();
+  }
+
   return (
     <StatusCard
       icon="calendar"
       title={isHeld ? t('Confirm your booking') : t('Your appointment')}
       lead={leadOf(visit)}
     >
+      {isDeclineLate && isUpcoming(visit) && (
+        <p className="banner doubtful" role="alert">
+          {t('This booking was confirmed meanwhile, so nothing was released.')}
+        </p>
+      )}
       <VisitTicket visit={visit} />
       {isHeld && (
         <div className="buttons">
           <ActionButton className="main" run={() => api.accept(access).finally(changed)}>
             {t('Confirm booking')}
           </ActionButton>
-          <ActionButton
-            run={() => api.withdraw(access).then(() => setFarewell(t('The time is released.')))}
-          >
-            {t('No, thanks')}
-          </ActionButton>
+          <ActionButton run={decline}>{t('No, thanks')}</ActionButton>
         </div>
       )}
       {visit.state === 'confirmed' && isUpcoming(visit) && <AddToCalendar visit={visit} />}

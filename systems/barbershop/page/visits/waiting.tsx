@@ -36,6 +36,7 @@ export function WaitingPage({ id, token }: Access) {
         day: dayText(entry.date),
       })}
     >
+      <b>{t('For {name}', { name: entry.customer })}</b>
       <div className="buttons">
         {!entry.is_confirmed && (
           <ActionButton

@@ -21,7 +21,7 @@ import { setCustomerLanguage } from '../../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../../store/database.ts';
 import { familyOf, idsManagedBy, idsOf, relativesOf } from '../../store/families.ts';
 import { entriesOf } from '../../store/waiting.ts';
-import { shownEntry, shownRelative, shownVisit, shownVisits } from '../../views.ts';
+import { namedEntry, shownRelative, shownVisit, shownVisits } from '../../views.ts';
 
 /** What customers do, signed in or with the link from a mail. */
 export const customerHandlers = {
@@ -54,10 +54,10 @@ export const customerHandlers = {
       () => appointmentsOf(database, user.id, nowMsOf(context), customerIds),
       (rows) => rows.flatMap(chatMemberLockKeys),
     );
-    const waiting = await entriesOf(database, customerIds);
+    const waiting = (await entriesOf(database, customerIds)).filter((entry) => entry.offer_id === null);
     return {
       visits: await shownVisits(database, appointments, await fetchRoster(context)),
-      waiting: waiting.filter((entry) => entry.offer_id === null).map(shownEntry),
+      waiting: await Promise.all(waiting.map((entry) => namedEntry(database, entry))),
     };
   },
 
@@ -76,6 +76,14 @@ export const customerHandlers = {
 
     await changeOwn(access, context, (tx, held) => acceptHold(tx, held, roster, context));
   },
+
+  declineHold: (access, context) =>
+    changeOwn(access, context, async (tx, appointment) => {
+      if (!isHold(appointment)) return { is_released: false };
+
+      await cancelOnline(tx, appointment, context);
+      return { is_released: true };
+    }),
 
   async reschedule(input, context) {
     const wanted = {

@@ -10,7 +10,7 @@ import { confirmEntry, enterWaitingList, removeEntry } from '../../actions/waiti
 import type { BookingDatabaseReader } from '../../store/database.ts';
 import { idsManagedBy } from '../../store/families.ts';
 import { type Entry, findEntry } from '../../store/waiting.ts';
-import { shownEntry } from '../../views.ts';
+import { namedEntry, shownEntry } from '../../views.ts';
 
 export const waitingListHandlers = {
   async joinWaitingList({ date, service_ids, employee_id, ...booker }, context) {
@@ -25,7 +25,8 @@ export const waitingListHandlers = {
     return shownEntry(entry);
   },
 
-  waitingEntry: async (access, context) => shownEntry(await requireOwn(context.database, access, context)),
+  waitingEntry: async (access, context) =>
+    namedEntry(context.database, await requireOwn(context.database, access, context)),
 
   confirmWaiting: (access, context) =>
     context.database

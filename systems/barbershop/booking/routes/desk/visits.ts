@@ -20,19 +20,23 @@ import { shownPlace, visitForStaff } from '../../views.ts';
 /** The bookings that staff enter and change. */
 export const deskVisitHandlers = {
   async enter(input, context) {
-    const { customer, note } = input;
+    const { note, form_id: formId } = input;
     const access = await DeskAccess.of(context);
-    const requestKey = requestKeyOf(input, context.user.id);
+    const requestKey = requestKeyOf(formId === undefined ? input : { request_id: formId }, context.user.id);
 
     return context.guard.write([userLockKey(input.employee_id)], async (tx) => {
       const earlier = await findByRequestKey(tx, requestKey);
-      if (earlier !== undefined) return visitForStaff(tx, earlier, access.roster);
+      if (earlier !== undefined)
+        return {
+          ...(await visitForStaff(tx, earlier, access.roster)),
+          ...(formId && { is_earlier: true as const }),
+        };
 
       const order = enforce(newOrder(await readCatalog(tx, access.roster), input));
       const placement = await placeAtDesk(tx, order, input, access, context);
       const added = await addAppointment(tx, {
         ...placement,
-        customerId: await admitAtDesk(tx, input.customer_id, customer, access, context),
+        customerId: await admitAtDesk(tx, input, access, context),
         note,
         requestKey,
       });

@@ -26,6 +26,7 @@ import { deletePicture } from '../../store/pictures.ts';
 import { deleteService, orderServices, storeService } from '../../store/services.ts';
 import { readFace, readLetterhead, readShopUid } from '../../store/shop.ts';
 import { shownVisits } from '../../views.ts';
+import { offsetTableOf } from '../../zones.ts';
 
 /** The shop's settings, services, hours and closed times. */
 export const shopHandlers = {
@@ -38,6 +39,7 @@ export const shopHandlers = {
     );
     return {
       ...catalog,
+      clock: offsetTableOf(catalog.settings.time_zone, nowMsOf(context)),
       face: await readFace(database),
       is_set_up: catalog.settings.isSetUp,
       has_owner: roster.staff.some((member) => member.is_owner),

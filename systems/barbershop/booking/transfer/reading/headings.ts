@@ -18,6 +18,8 @@ const evidentFieldOf = vocabulary<Exclude<ImportField, 'customer_note'>>({
     observações, remark, remarks, staff note, internal note, Anmerkung, Anmerkungen, Kommentar`,
   language: 'Sprache, idioma, langue',
   blocked: 'banned, gesperrt, blockiert, bloqueado, bloqué',
+  no_rating_mails: '',
+  no_texts: '',
   date: 'start date, appointment date, Datum, fecha, data',
   start:
     'starts at, start time, start datetime, time, from, Beginn, Uhrzeit, von, inicio, hora, début, heure',

@@ -18,6 +18,8 @@ export interface Person {
   readonly notes: string;
   readonly language: string | null;
   readonly isBlocked: boolean;
+  readonly refusesRatingMails: boolean;
+  readonly refusesTexts: boolean;
   readonly isProvisional: boolean;
 }
 
@@ -58,6 +60,8 @@ function readPerson(name: string, details: RowDetails, notes: readonly string[])
     number: details.line(details.text('customer_number'), numberLengthMax),
     language: details.values('language', readLanguage)[0] ?? null,
     isBlocked: details.values('blocked', readBlock).includes(true),
+    refusesRatingMails: details.values('no_rating_mails', readFlag).includes(true),
+    refusesTexts: details.values('no_texts', readFlag).includes(true),
     isProvisional: details.values('email_unconfirmed', readFlag).includes(true),
   };
   return { ...person, notes: details.notes([...notes, ...otherEmails, ...otherPhones, ...details.unread]) };
