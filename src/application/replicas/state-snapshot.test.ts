@@ -77,3 +77,10 @@ it('says that a later Node wrote a snapshot in a later format of V8', () => {
   bytes[1] += 1;
   expect(() => decodeState(bytes)).toThrow('A later major version of Node wrote the snapshot');
 });
+
+it('keeps one small object that every level of a deep list holds', () => {
+  const shared = { owner: { tags: ['a'] } };
+  const list = Array.from({ length: 1_000 }).reduce((next) => ({ shared, next }), 'end');
+  const state = { early: { shared }, list };
+  assert.deepEqual(shapeOf(restored(state)), shapeOf(state));
+});
