@@ -58,7 +58,11 @@ const searchFor = (query: Record<string, string>): OperatorRequest => ({
 });
 
 /** Returns undefined for a command line that is not valid. `target` replaces its second argument. */
-function requestOf({ args, options }: CommandInvocation, target: string): OperatorRequest | undefined {
+function requestOf(
+  { args, options }: CommandInvocation,
+  target: string,
+  needsDecision = false,
+): OperatorRequest | undefined {
   const { reason, skipHandler = false } = options;
   const [action = '', , detail = ''] = args;
   if (action === 'locks') return target === '' ? { path: locksPath } : undefined;
@@ -77,7 +81,7 @@ function requestOf({ args, options }: CommandInvocation, target: string): Operat
   if (action === 'skip' || action === 'abort')
     return { path: `${path}/${action}`, body: { step: detail, reason } };
   if (action !== 'release' || !['commit', 'abort'].includes(detail)) return undefined;
-  const body = { outcome: detail, reason, skipHandler };
+  const body = { outcome: detail, reason, skipHandler, needsDecision };
   return { path: `${locksPath}/${target}/release`, body };
 }
 
@@ -96,8 +100,12 @@ export const runTransactionsCommand: CliCommandHandler = async (invocation) => {
   const isListing = ['ls', 'find', 'locks'].includes(action);
   const target = isListing ? given : await completeId(given, action, query);
 
-  const { found, locks, problems } = await query(requestOf(invocation, target) ?? request);
+  // A coordinator that is only down still has its decision, unlike one whose log is lost.
+  const needsDecision = action === 'release' && options.yes !== true && hasServiceDown(cluster.processes);
+
+  const { found, locks, problems } = await query(requestOf(invocation, target, needsDecision) ?? request);
   err.lines(problems);
+  if (needsDecision && locks.length === 0) err.line('Start the services that are down, or add --yes.');
   const code = problems.length > 0 ? exitCodes.failed : exitCodes.fine;
   if (action === 'ls' || action === 'find') list(found, invocation);
   if (action === 'locks') listLocks(locks, invocation);
@@ -139,15 +147,25 @@ async function completeId(prefix: string, action: string, query: Query): Promise
   return id;
 }
 
+const instancesByService = (processes: readonly ProcessStatusRow[]): Map<string, ProcessStatusRow[]> =>
+  Map.groupBy(
+    processes.filter(({ role }) => role === 'service' || role === 'gateway'),
+    (row) => row.service,
+  );
+
+const hasServiceDown = (processes: readonly ProcessStatusRow[]): boolean =>
+  instancesByService(processes)
+    .values()
+    .some((instances) => instances.every(({ state }) => state !== 'ready'));
+
 async function queryAll(
   processes: readonly ProcessStatusRow[],
   request: OperatorRequest & { readonly key: string },
 ): Promise<Responses> {
-  const rows = processes.filter(({ role }) => role === 'service' || role === 'gateway');
   const found: Found[] = [];
   const locks: Held[] = [];
   const problems: string[] = [];
-  for (const [service, instances] of Map.groupBy(rows, (row) => row.service)) {
+  for (const [service, instances] of instancesByService(processes)) {
     try {
       const { host, port } = instances.find(({ state }) => state === 'ready') ?? {};
       if (port === undefined) throw new HoldfastError('unavailable', 'No instance is ready.');

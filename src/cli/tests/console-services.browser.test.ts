@@ -12,7 +12,7 @@ const mail = `
   import { z } from '${import.meta.resolve('zod')}';
   const Send = defineJob('send', z.string());
   const effect = (job) => Promise.reject(new Error('no ' + job.payload));
-  export default withJobs({ name: 'mail' }, {
+  export default withJobs({ name: 'mail', errorBody: ({ message }) => ({ detail: message }) }, {
     jobs: { send: { on: Send, attemptsMax: 1, effect } },
     schedules: { yearly: { cron: '0 0 1 1 *', handle: (_, { tx }) => tx.enqueue(Send, 'news') } },
   });`;
@@ -128,12 +128,31 @@ it('the console and the command line show queues and dead letters, and act on th
   });
 
   const page = await openScreen('Jobs');
-  await page.getByRole('button', { name: 'Run now' }).click();
+  const runs = [];
+  page.on('request', (request) => request.url().endsWith('/run') && runs.push(request));
+  await page.getByRole('button', { name: 'Run now' }).dblclick({ delay: 100 });
   const dead = page.getByRole('row', { name: /no news/ });
   await dead.waitFor();
   expect(await barriersOf(page, 'light')).toEqual([]);
+  expect(runs).toHaveLength(1);
   await dead.getByRole('button', { name: 'Discard' }).click();
   await dead.waitFor({ state: 'detached' });
+});
+
+it('Jobs gives the reason of a service with its own error format, and names a stopped one', async () => {
+  const page = await openScreen('Jobs');
+  await page.route('**/yearly/run', (route) =>
+    route.continue({ url: route.request().url().replace('yearly', 'monthly') }),
+  );
+  await page.getByRole('button', { name: 'Run now' }).click();
+  await page.getByText(/no .*monthly/).waitFor();
+
+  await folder.run('stop', 'mail');
+  onTestFinished(() => folder.run('start', 'mail'));
+  const later = await openScreen('Jobs');
+  await later.getByText('mail did not respond, so its jobs and schedules are unknown.').waitFor();
+  expect(await later.locator('main').innerText()).not.toContain('No service has jobs');
+  expect(await barriersOf(later, 'dark')).toEqual([]);
 });
 
 it('the console and the command line show operations, lag and dead letters', async () => {

@@ -176,11 +176,26 @@ it("lists an experiment's failed requests but not its polling, and keeps the las
 
   expect(await drill.innerText()).toBe(lastDrill);
   expect(await folder.output('logs', 'holdfast')).not.toMatch(/echo-a-\d was killed.*starts again/);
+
+  await page.getByText('An experiment with echo is running.').waitFor();
+  expect(await page.getByRole('button', { name: /^Run / }).first().isDisabled()).toBe(true);
+  await page.getByRole('button', { name: 'End the experiment' }).click();
+  await page.getByText('An experiment with echo is running.').waitFor({ state: 'detached' });
+  expect((await folder.rows()).filter(({ state }) => state !== 'ready')).toEqual([]);
   await experiment.close();
   await expect.poll(async () => (await folder.run('drill', 'stop')).out).toMatch(/No drill/);
+  await go('Overview');
+  await page
+    .getByText(/kill echo-a.*, by an experiment/)
+    .first()
+    .waitFor();
 
   await page.goto(new URL('/requests?failed=true', address).href);
-  await page.getByRole('link', { name: 'GET /call-echo' }).first().waitFor();
+  await page.getByRole('link', { name: 'GET /call-echo' }).first().click();
+  const failures = () => page.locator('.waterfall .wrong').allInnerTexts();
+  await expect
+    .poll(failures)
+    .toEqual(expect.arrayContaining(['HTTP 503', expect.stringContaining('echo-a')]));
   await page.goto(new URL('/requests?platform=true&service=echo-a', address).href);
   await page.getByRole('table').or(page.getByText('No matching trace')).waitFor();
   expect(await page.locator('main').innerText()).not.toContain('GET /delay');

@@ -77,4 +77,23 @@ it('the console shows transactions with their steps and errors, and cancels and 
   expect(await barriersOf(page, 'light')).toEqual([]);
   await locks.getByRole('button', { name: 'Release as commit' }).click();
   await locks.waitFor({ state: 'detached' });
+
+  users.exec("INSERT INTO users (name) VALUES ('lee')");
+  const orphaned = (await remove('lee')).headers.get('x-transaction-id');
+  await folder.run('stop', 'gateway');
+  await page.getByText('gateway did not respond, so its transactions and locks are unknown.').waitFor();
+  expect(
+    await folder.run('transactions', 'release', orphaned, 'abort', '--reason', 'Hasty.'),
+  ).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/splits the transaction.*--yes/s),
+  });
+  await locks.getByLabel('Reason').fill('The gateway is gone.');
+  await locks.getByLabel('Skip the handler').check();
+  await locks.getByRole('button', { name: 'Release as commit' }).click();
+  await locks.getByText('releasing the locks splits the transaction').waitFor();
+  expect((await folder.run('transactions', 'locks')).out).toContain(orphaned);
+  expect(await barriersOf(page, 'light')).toEqual([]);
+  await locks.getByRole('button', { name: 'Release as commit anyway' }).click();
+  await locks.waitFor({ state: 'detached' });
 });

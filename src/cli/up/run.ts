@@ -232,7 +232,10 @@ export class TopologyRun {
         return this.#stopped.promise;
       },
       drills: this.#drills,
-      systems: () => listSystemDrills(this.#options.topology, this.#drills.refusal, this.#fleet.rows()),
+      systems: () => ({
+        ...listSystemDrills(this.#options.topology, this.#drills.refusal, this.#fleet.rows()),
+        experiment: this.#drills.experiment,
+      }),
       startDrill: async (request) => {
         this.#drills.check();
         return startDrill(request, this.#options);
@@ -260,14 +263,19 @@ export class TopologyRun {
     const chosen = this.#fleet.named(names);
     for (const { spec } of chosen) checkEngineAction(spec, action);
 
-    if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
+    // A drill reports its faults by its own events, and an experiment has none.
+    const isOfExperiment = who === 'drill' && this.#drills.experiment !== undefined;
+    const text = `${action} ${names.join(' ')}`;
+    if (who === 'operator') this.#remember('action', text);
+    if (isOfExperiment) this.#remember('action', `${text}, by an experiment`);
+
     if (action === 'restart') return this.#restarter.restart(chosen, who);
     if (action === 'eject' || action === 'restore')
       return { results: await this.#ejector.act(chosen, action, this.#fleet) };
 
     const results = applyActionToProcesses(chosen, action, this.#fleet.registry);
     // What an experiment kills stays down, until another step starts it.
-    const staysDown = action === 'kill' && who === 'drill' && this.#drills.isExperiment;
+    const staysDown = action === 'kill' && isOfExperiment;
     if (staysDown) for (const member of chosen) member.send('stop');
     return { results: await results };
   }

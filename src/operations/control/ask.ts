@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
-import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
+import { type ErrorCode, envelopeType, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
 
 // An `import` of node:http would also load Node's own copy of undici.
 const { request } = process.getBuiltinModule('node:http');
@@ -22,7 +22,9 @@ export interface ControlRequest {
 
 /** Resolves to the JSON body of the response. Rejects as `sendControlRequest` does. */
 export async function requestJson<Body>({ waitMs, ...rest }: ControlRequest): Promise<Body> {
-  return (await json(await sendControlRequest(rest, AbortSignal.timeout(waitMs)))) as Body;
+  // A service may have an error format of its own, which has no code. This asks for the platform's.
+  const headers = { accept: envelopeType, ...rest.headers };
+  return (await json(await sendControlRequest({ ...rest, headers }, AbortSignal.timeout(waitMs)))) as Body;
 }
 
 /**

@@ -126,6 +126,8 @@ export interface RunningSystemList {
   readonly systems: readonly RunningSystemSummary[];
   /** Why faults may not be injected here, or null if they may. */
   readonly refusal: string | null;
+  /** The system in which an experiment has broken something. No drill can start meanwhile. */
+  readonly experiment?: string | undefined;
 }
 
 /**

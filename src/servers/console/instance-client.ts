@@ -4,7 +4,7 @@ import {
   type ProcessStatusRow,
   requestJson,
 } from '../../operations/control/index.ts';
-import { servicesReportingMetric } from './core/services.ts';
+import { servicesReportingMetric, silentServicesOf } from './core/services.ts';
 import { consoleReadOnlyMessage } from './deployed.ts';
 import { limits } from './limits.ts';
 import type { InstancePoller } from './poller.ts';
@@ -66,22 +66,27 @@ export class InstanceClient {
   }
 
   /**
-   * Collects an item or a list from each service that reports a metric with this name prefix. For a service
-   * that does not respond, an error message is added to `problems`.
+   * Collects an item or a list from each service that reports a metric with this name prefix, or might. For a
+   * service that does not respond, the reason is added to `problems` under its name.
    */
   async gather<Item>(
     metric: string,
     path: string,
-    problems: string[],
+    problems: Record<string, string>,
   ): Promise<(Item & { service: string })[]> {
-    const services = servicesReportingMetric(Object.values(this.options.poller.tables.instances), metric);
-    const lists = services.map((service) =>
-      this.any<Item | Item[]>(service, path).then(
-        (body) => (Array.isArray(body) ? body : [body]).map((item) => ({ service, ...item })),
-        (error: unknown) => void problems.push(`${service}: ${describeError(error)}`),
-      ),
-    );
-    return (await Promise.all(lists)).flatMap((list) => list ?? []);
+    const rows = Object.values(this.options.poller.tables.instances);
+    const services = [...servicesReportingMetric(rows, metric), ...silentServicesOf(rows)];
+    const lists = services.map(async (service) => {
+      try {
+        const body = await this.any<Item | Item[]>(service, path);
+        return (Array.isArray(body) ? body : [body]).map((item) => ({ service, ...item }));
+      } catch (error) {
+        const hasNoSuchRoute = error instanceof HoldfastError && error.code === 'not_found';
+        if (!hasNoSuchRoute) problems[service] = describeError(error);
+        return [];
+      }
+    });
+    return (await Promise.all(lists)).flat();
   }
 }
 

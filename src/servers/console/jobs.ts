@@ -6,13 +6,13 @@ import type { InstanceClient } from './instance-client.ts';
 
 export interface JobList {
   readonly services: readonly (JobsStatus & { readonly service: string })[];
-  /** An error message for each service that did not respond. */
-  readonly problems: readonly string[];
+  /** An error message by the name of each service that did not respond. */
+  readonly problems: Readonly<Record<string, string>>;
 }
 
 export function addJobRoutes(app: FastifyInstance, client: InstanceClient, audit: AuditLogRecorder): void {
   app.get('/api/jobs', async (): Promise<JobList> => {
-    const problems: string[] = [];
+    const problems: Record<string, string> = {};
     return { services: await client.gather<JobsStatus>('jobs.', jobsPath, problems), problems };
   });
   for (const [action, field] of Object.entries({ retry: 'id', cancel: 'id', run: 'name' })) {

@@ -9,8 +9,8 @@ export type ListedTransaction = TransactionDetails & { readonly service: string 
 export interface TransactionList {
   readonly transactions: readonly ListedTransaction[];
   readonly locks: readonly (HeldLocks & { readonly service: string })[];
-  /** An error message for each service that did not respond. */
-  readonly problems: readonly string[];
+  /** An error message by the name of each service that did not respond. */
+  readonly problems: Readonly<Record<string, string>>;
 }
 
 export function addTransactionRoutes(
@@ -19,7 +19,7 @@ export function addTransactionRoutes(
   audit: AuditLogRecorder,
 ): void {
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
-    const problems: string[] = [];
+    const problems: Record<string, string> = {};
     const query = state ? `?${new URLSearchParams({ state })}` : '';
     const [transactions, locks] = await Promise.all([
       client.gather<TransactionDetails>('transactions.stuck', transactionsPath + query, problems),
@@ -27,7 +27,7 @@ export function addTransactionRoutes(
     ]);
     const rank = (each: TransactionDetails): number => Number(each.state === 'stuck');
     transactions.sort((a, b) => rank(b) - rank(a) || b.createdMs - a.createdMs);
-    return { transactions, locks, problems: [...new Set(problems)] } satisfies TransactionList;
+    return { transactions, locks, problems } satisfies TransactionList;
   });
   type ById = { Params: { service: string; id: string } };
   const one = '/api/transactions/:service/:id(^[0-9a-f]+$)';

@@ -292,6 +292,7 @@ export class ProxiedRequest implements ForwardingObserver {
   #refuse(refused: GatewayRefusal): void {
     if (this.#client.isClosed) return;
     const lines = (refused.lines ?? '') + this.#corsLines();
+    this.#context.thrown ??= refused.message;
     this.#count(refused.status);
     this.#client.respond(
       eventSourceRetryResponse(this.#client, { ...refused, lines }) ??

@@ -59,8 +59,11 @@ export class DrillCoordinator {
     return this.#options.refusal;
   }
 
-  get isExperiment(): boolean {
-    return this.#held !== undefined && isExperiment(this.#held.request);
+  /** The system of the experiment that holds the drill, if one does. */
+  get experiment(): string | undefined {
+    return this.#held !== undefined && isExperiment(this.#held.request)
+      ? this.#held.request.system
+      : undefined;
   }
 
   /** Throws `failed_precondition` if no drill can start now. */

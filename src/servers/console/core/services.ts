@@ -21,3 +21,9 @@ export function servicesReportingMetric(
   const isMatch = (metric: string): boolean => prefixes.some((prefix) => metric.startsWith(prefix));
   return serviceNamesOf(rows.filter(({ protocol }) => Object.keys(protocol).some(isMatch)));
 }
+
+/** Lists the services with user traffic of which no instance responds, so that their metrics are unknown. */
+export const silentServicesOf = (rows: readonly InstanceRow[]): string[] =>
+  servicesWithUserTraffic(rows).filter((service) =>
+    rows.every((row) => row.service !== service || row.isSilent),
+  );

@@ -1,4 +1,4 @@
-import { servicesReportingMetric } from '../core/services.ts';
+import { servicesReportingMetric, silentServicesOf } from '../core/services.ts';
 import { ApisScreen, apiMetricPrefixes } from './apis/apis.tsx';
 import { ConfigScreen } from './config/config.tsx';
 import { DrillsScreen } from './drills/drills.tsx';
@@ -19,7 +19,7 @@ import { TransactionsScreen } from './transactions/transactions.tsx';
 
 /**
  * A screen with `metrics` appears in the menu only if some service reports a metric with one of those
- * prefixes.
+ * prefixes. One that `namesSilent` also appears while a service is silent, because that may be the one.
  */
 const screens = [
   { path: '/', name: 'Overview', Screen: OverviewScreen },
@@ -30,16 +30,24 @@ const screens = [
   { path: '/logs', name: 'Logs', Screen: LogsScreen },
   { path: '/state', name: 'State', Screen: ReplicatedStateScreen, metrics: ['store.', 'log.', 'db.'] },
   { path: '/apis', name: 'APIs', Screen: ApisScreen, metrics: apiMetricPrefixes },
-  { path: '/jobs', name: 'Jobs', Screen: JobsScreen, metrics: ['jobs.'] },
-  { path: '/transactions', name: 'Transactions', Screen: TransactionsScreen, metrics: ['transactions.'] },
+  { path: '/jobs', name: 'Jobs', Screen: JobsScreen, metrics: ['jobs.'], namesSilent: true },
+  {
+    path: '/transactions',
+    name: 'Transactions',
+    Screen: TransactionsScreen,
+    metrics: ['transactions.'],
+    namesSilent: true,
+  },
   { path: '/config', name: 'Config', Screen: ConfigScreen },
 ];
 
 export function App() {
   const path = usePath();
   const instances = Object.values(useObservable(liveSnapshot)?.tables.instances ?? {});
+  const isAnySilent = silentServicesOf(instances).length > 0;
   const offered = screens.filter(
-    ({ metrics }) => !metrics || servicesReportingMetric(instances, ...metrics).length > 0,
+    ({ metrics, namesSilent }) =>
+      !metrics || (namesSilent && isAnySilent) || servicesReportingMetric(instances, ...metrics).length > 0,
   );
   const Screen = screens.find((screen) => isPathWithin(path, screen.path))?.Screen;
   return (

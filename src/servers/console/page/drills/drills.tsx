@@ -4,7 +4,7 @@ import { postConsoleAction } from '../live/act.ts';
 import { observableValue, useObservable } from '../live/cell.ts';
 import { liveSnapshot } from '../live/past.ts';
 import { drillEvents } from '../live/stream.ts';
-import { useConsoleFetch } from '../live/use-response.ts';
+import { type FetchState, usePolledConsoleFetch } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { type DrillProgress, drillProgressOf } from './progress.ts';
 import { DrillProgressView } from './progress-view.tsx';
@@ -15,11 +15,22 @@ export function DrillsScreen() {
   const progress = drillProgressOf(useObservable(drillEvents));
   const marks = Object.values(useObservable(liveSnapshot)?.tables.marks ?? {});
   const running = progress?.isOver === false ? progress : undefined;
+  const systems = usePolledConsoleFetch<RunningSystemList>('/api/systems');
+  const experiment = systems.data?.experiment;
   return (
     <>
-      <Heading title="Drills">{running && <StopButton />}</Heading>
+      <Heading title="Drills">{running && <StopButton label="Stop and remove faults" />}</Heading>
+      {experiment !== undefined && (
+        <div className="caution" role="status">
+          <p>
+            <b>An experiment with {experiment} is running.</b> No drill can start until it ends. Ending it
+            removes its faults, and starts what it has killed.
+          </p>
+          <StopButton label="End the experiment" />
+        </div>
+      )}
       <div className="drills">
-        <Catalogue running={running} />
+        <Catalogue running={running} list={systems} />
         <div>
           {progress === undefined ? (
             <EmptyState title="Choose a drill.">
@@ -39,7 +50,7 @@ export function DrillsScreen() {
   );
 }
 
-function StopButton() {
+function StopButton({ label }: { readonly label: string }) {
   const [isBusy, setBusy] = useState(false);
   return (
     <button
@@ -51,7 +62,7 @@ function StopButton() {
         void postConsoleAction('/api/drill/stop').finally(() => setBusy(false));
       }}
     >
-      {isBusy ? 'Recovering' : 'Stop and remove faults'}
+      {isBusy ? 'Recovering' : label}
     </button>
   );
 }
@@ -59,14 +70,19 @@ function StopButton() {
 /** The system whose drills are shown. The selection persists across screens. */
 const chosenSystem = observableValue<string | undefined>(undefined);
 
-function Catalogue({ running }: { readonly running: DrillProgress | undefined }) {
-  const { data, trouble } = useConsoleFetch<RunningSystemList>('/api/systems');
+interface CatalogueProps {
+  readonly running: DrillProgress | undefined;
+  readonly list: FetchState<RunningSystemList>;
+}
+
+function Catalogue({ running, list: { data, trouble } }: CatalogueProps) {
   const [starting, setStarting] = useState<string | undefined>();
   const chosen = useObservable(chosenSystem);
   if (trouble !== undefined) return <EmptyState title={trouble} />;
   const systems: RunningSystemSummary[] = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
   const [mostDrilled] = systems.toSorted((a, b) => b.drills.length - a.drills.length);
   const system = systems.find(({ name }) => name === chosen) ?? mostDrilled;
+  const isTaken = running !== undefined || starting !== undefined || data?.experiment !== undefined;
   const run = (drill: string, on: string): void => {
     setStarting(drill);
     void postConsoleAction('/api/drill', { drill, system: on }).finally(() => setStarting(undefined));
@@ -100,7 +116,7 @@ function Catalogue({ running }: { readonly running: DrillProgress | undefined })
             <button
               type="button"
               aria-label={`Run ${name} on ${system.name}`}
-              disabled={running !== undefined || starting !== undefined || data?.refusal != null}
+              disabled={isTaken || data?.refusal != null}
               aria-busy={starting === name || undefined}
               onClick={() => run(name, system.name)}
             >

@@ -1,21 +1,26 @@
 import type { JobList } from '../../jobs.ts';
 import { postConsoleAction } from '../live/act.ts';
 import { usePolledConsoleFetch } from '../live/use-response.ts';
+import { ActionButton } from '../parts/action-button.tsx';
 import { formatCount, formatDateAndTime, formatDuration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { ScrollableTable } from '../parts/table.tsx';
+import { UnknownServices } from '../parts/unknown-services.tsx';
 
 /** The queues, schedules and dead letters of every service. */
 export function JobsScreen() {
   const { data, trouble } = usePolledConsoleFetch<JobList>('/api/jobs');
+  const problems = data?.problems ?? {};
+  const isComplete = Object.keys(problems).length === 0;
   return (
     <>
       <Heading title="Jobs and schedules" />
-      {[...(trouble === undefined ? [] : [trouble]), ...(data?.problems ?? [])].map((problem) => (
-        <EmptyState key={problem} title={problem} />
-      ))}
-      {data?.services.length === 0 && <EmptyState title="No service has jobs or schedules." />}
+      {trouble !== undefined && <EmptyState title={trouble} />}
+      <UnknownServices problems={problems} subject="jobs and schedules" />
+      {isComplete && data?.services.length === 0 && (
+        <EmptyState title="No service has jobs or schedules." />
+      )}
       {data?.services.map((status) => (
         <section key={status.service} className="replicas">
           <h2>{status.service}</h2>
@@ -54,9 +59,7 @@ function Queues({ service, queues }: Status) {
             <td>
               {formatDateAndTime(nextMs)} <code>{schedule}</code>{' '}
               {queue.isWaitingForClock && <strong>waits for the clock </strong>}
-              <button type="button" onClick={act(service, name, 'run', `Enqueued ${name}.`)}>
-                Run now
-              </button>
+              <ActionButton run={act(service, name, 'run', `Enqueued ${name}.`)}>Run now</ActionButton>
             </td>
           )}
         </tr>
@@ -84,12 +87,8 @@ function DeadLetters({ service, deadLetters }: Status) {
           <td>{formatCount(attempts)}</td>
           <td>{error}</td>
           <td>
-            <button type="button" onClick={act(service, id, 'retry', `Retrying ${name}.`)}>
-              Retry
-            </button>{' '}
-            <button type="button" onClick={act(service, id, 'cancel', `Discarded ${name}.`)}>
-              Discard
-            </button>
+            <ActionButton run={act(service, id, 'retry', `Retrying ${name}.`)}>Retry</ActionButton>{' '}
+            <ActionButton run={act(service, id, 'cancel', `Discarded ${name}.`)}>Discard</ActionButton>
           </td>
         </tr>
       ))}

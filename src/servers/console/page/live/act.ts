@@ -1,6 +1,6 @@
 import type { ControlActionResponse, ProcessAction } from '../../../../operations/control/index.ts';
 import { observableValue } from './cell.ts';
-import { fetchConsoleApi } from './request.ts';
+import { ConsoleApiError, fetchConsoleApi } from './request.ts';
 
 export interface ActionResultNotice {
   readonly text: string;
@@ -15,12 +15,13 @@ export const succeededActionCount = observableValue(0);
 
 /**
  * Posts an action to the console server, and shows `confirmation` or the error message as a notification.
- * Resolves to undefined on failure.
+ * An error whose code is in `handlers` goes there instead. Resolves to undefined on failure.
  */
 export async function postConsoleAction<Body>(
   path: string,
   body = {},
   confirmation?: string,
+  handlers: Readonly<Record<string, (message: string) => void>> = {},
 ): Promise<Body | undefined> {
   try {
     const response = await fetchConsoleApi<Body>(path, body);
@@ -28,7 +29,10 @@ export async function postConsoleAction<Body>(
     succeededActionCount.set(succeededActionCount.get() + 1);
     return response;
   } catch (error) {
-    lastActionNotice.set({ text: (error as Error).message, isBad: true });
+    const { message } = error as Error;
+    const handle = error instanceof ConsoleApiError ? handlers[error.code] : undefined;
+    if (handle === undefined) lastActionNotice.set({ text: message, isBad: true });
+    else handle(message);
     return undefined;
   }
 }

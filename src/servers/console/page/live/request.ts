@@ -1,3 +1,13 @@
+/** An error response of the console server. */
+export class ConsoleApiError extends Error {
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
 /** Sends a request to the console server. Throws an Error with the message of an error response. */
 export async function fetchConsoleApi<Body>(path: string, body?: unknown): Promise<Body> {
   const post = {
@@ -10,5 +20,8 @@ export async function fetchConsoleApi<Body>(path: string, body?: unknown): Promi
   });
   const data = await response.json().catch(() => ({}));
   if (response.ok) return data;
-  throw new Error(data.error?.message ?? `The console responded with status ${response.status}.`);
+
+  const { code = 'unknown', message = `The console responded with status ${response.status}.` } =
+    data.error ?? {};
+  throw new ConsoleApiError(code, message);
 }

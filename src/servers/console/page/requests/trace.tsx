@@ -10,6 +10,7 @@ import { useTrace } from './use-trace.ts';
 import {
   curlCommandOf,
   describeInstanceChoice,
+  describeSpanOutcome,
   type TraceWaterfallRow,
   traceWaterfallOf,
 } from './waterfall.ts';
@@ -58,16 +59,17 @@ export function TraceView({ traceId }: { readonly traceId: string }) {
 const indentMax = 16;
 
 function SpanRow({ span, depth, afterMs, traceMs }: TraceWaterfallRow & { readonly traceMs: number }) {
-  const { name, isError, statusText, kind } = span;
+  const { name, isError, kind } = span;
   const stack = span.fields['exception.stacktrace'];
   const choice = describeInstanceChoice(span);
+  const outcome = describeSpanOutcome(span);
   const left = (afterMs / traceMs) * 100;
   return (
     <li data-bad={isError || undefined} data-kind={kind}>
       <div className="what" style={{ paddingLeft: `${Math.min(depth, indentMax)}rem` }}>
         <b>{name}</b> <span className="where">{telemetrySourceLabelOf(span)}</span>
         {choice !== undefined && <small className="note">{choice}</small>}
-        {isError && <small className="note wrong">{statusText || 'failed'}</small>}
+        {outcome !== undefined && <small className={isError ? 'note wrong' : 'note'}>{outcome}</small>}
       </div>
       <div className="when">
         <i style={{ left: `${left}%`, width: `max(2px, ${(span.durationMs / traceMs) * 100}%)` }} />

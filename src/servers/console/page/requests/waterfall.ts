@@ -50,6 +50,17 @@ export function describeInstanceChoice({ fields }: SpanSearchHit): string | unde
   ].join(', ');
 }
 
+/** Describes a span's status and error: `HTTP 503: No instance of echo-a is ready.` */
+export function describeSpanOutcome({ fields, isError, statusText }: SpanSearchHit): string | undefined {
+  const httpStatus = fields['http.response.status_code'];
+  const status = httpStatus === undefined ? fields['rpc.response.status_code'] : `HTTP ${httpStatus}`;
+  const message = statusText || fields['exception.message'];
+
+  const parts = [status, message].filter(Boolean);
+  if (parts.length > 0) return parts.join(': ');
+  return isError ? String(fields['error.type'] ?? 'failed') : undefined;
+}
+
 /**
  * Builds a curl command that repeats the request, without body and query, which traces do not record. Its
  * parts are untrusted input, because any sender of traces controls them and the user pastes the command into

@@ -1,10 +1,10 @@
 import { useState } from 'react';
-import { postConsoleAction } from '../live/act.ts';
+import { ActionButton } from '../parts/action-button.tsx';
 
 export interface TransactionResolutionChoice {
   readonly label: string;
-  readonly path: string;
-  readonly body: object;
+  /** Resolves to undefined if the decision was not recorded. */
+  readonly decide: (reason: string) => Promise<unknown>;
 }
 
 /**
@@ -17,8 +17,8 @@ export function ResolveTransactionForm({
   readonly choices: readonly TransactionResolutionChoice[];
 }) {
   const [reason, setReason] = useState('');
-  const act = async ({ path, body }: TransactionResolutionChoice): Promise<void> => {
-    const response = await postConsoleAction(path, { ...body, reason }, 'The decision is recorded.');
+  const act = async ({ decide }: TransactionResolutionChoice): Promise<void> => {
+    const response = await decide(reason);
     if (response !== undefined) setReason('');
   };
   return (
@@ -27,14 +27,9 @@ export function ResolveTransactionForm({
         Reason <input value={reason} maxLength={500} onChange={({ target }) => setReason(target.value)} />
       </label>
       {choices.map((choice) => (
-        <button
-          key={choice.label}
-          type="button"
-          disabled={reason.trim() === ''}
-          onClick={() => act(choice)}
-        >
+        <ActionButton key={choice.label} disabled={reason.trim() === ''} run={() => act(choice)}>
           {choice.label}
-        </button>
+        </ActionButton>
       ))}
     </p>
   );

@@ -1,14 +1,16 @@
-import { useState } from 'react';
 import type { TransactionDetails } from '../../../../application/transactions/index.ts';
 import type { ListedTransaction, TransactionList } from '../../transactions.ts';
 import { postConsoleAction } from '../live/act.ts';
 import { usePolledConsoleFetch } from '../live/use-response.ts';
+import { ActionButton } from '../parts/action-button.tsx';
 import { formatDateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { ScrollableTable } from '../parts/table.tsx';
+import { UnknownServices } from '../parts/unknown-services.tsx';
 import { navigateToPath, useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { ChildSagaTree, sagaPagePathOf } from './children.tsx';
+import { HeldLocksView } from './held-locks.tsx';
 import { ResolveTransactionForm } from './resolve.tsx';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
@@ -27,6 +29,8 @@ export function TransactionsScreen() {
   const { data, trouble } = usePolledConsoleFetch<TransactionList>(
     `/api/transactions?${new URLSearchParams({ state })}`,
   );
+  const problems = data?.problems ?? {};
+  const isComplete = Object.keys(problems).length === 0;
   return (
     <>
       <Heading title="Transactions">
@@ -44,44 +48,18 @@ export function TransactionsScreen() {
         </label>
       </Heading>
       {id !== null && service !== null && <Chosen key={id} id={id} service={service} />}
-      {[...(trouble === undefined ? [] : [trouble]), ...(data?.problems ?? [])].map((problem) => (
-        <EmptyState key={problem} title={problem} />
-      ))}
+      {trouble !== undefined && <EmptyState title={trouble} />}
+      <UnknownServices problems={problems} subject="transactions and locks" />
       {data?.locks
         .filter(({ sinceMs }) => Date.now() - sinceMs > lockAgeMsMin)
         .map((held) => (
-          <Held key={`${held.service} ${held.id}`} {...held} />
+          <HeldLocksView key={`${held.service} ${held.id}`} {...held} />
         ))}
-      {data?.transactions.length === 0 && <EmptyState title="No transactions match." />}
+      {data?.transactions.length === 0 && (
+        <EmptyState title={isComplete ? 'No transactions match.' : 'No known transactions match.'} />
+      )}
       {data !== undefined && data.transactions.length > 0 && <List transactions={data.transactions} />}
     </>
-  );
-}
-
-function Held({ id, service, keyCount, sinceMs }: TransactionList['locks'][number]) {
-  const [skipHandler, setSkipHandler] = useState(false);
-  const path = `/api/transactions/${encodeURIComponent(service)}/${id}/release`;
-  const choices = ['commit', 'abort'].map((outcome) => ({
-    label: `Release as ${outcome}`,
-    path,
-    body: { outcome, skipHandler },
-  }));
-  return (
-    <section className="transaction" aria-label={`Locks of ${id} at ${service}`}>
-      <p>
-        <code>{id}</code> has locked {keyCount} of the keys of {service} since {formatDateAndTime(sinceMs)}.
-        Give all its participants the same outcome.{' '}
-        <label>
-          <input
-            type="checkbox"
-            checked={skipHandler}
-            onChange={({ target }) => setSkipHandler(target.checked)}
-          />{' '}
-          Skip the handler
-        </label>
-      </p>
-      <ResolveTransactionForm choices={choices} />
-    </section>
   );
 }
 
@@ -122,9 +100,10 @@ function skipLabelOf({ kind, decision, skippable }: TransactionDetails): string 
 
 function Resolutions({ details, path }: { readonly details: TransactionDetails; readonly path: string }) {
   const { skippable: step, mayAbort, resolutions = [] } = details;
-  const choices = [{ label: skipLabelOf(details), path: `${path}/skip`, body: { step } }];
-  if (mayAbort)
-    choices.push({ label: `Abort: ${step} had no effect`, path: `${path}/abort`, body: { step } });
+  const decide = (action: string) => (reason: string) =>
+    postConsoleAction(`${path}/${action}`, { step, reason }, 'The decision is recorded.');
+  const choices = [{ label: skipLabelOf(details), decide: decide('skip') }];
+  if (mayAbort) choices.push({ label: `Abort: ${step} had no effect`, decide: decide('abort') });
   return (
     <>
       {resolutions.map(({ action, step, reason, atMs }) => (
@@ -156,12 +135,12 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
         {data.parent !== undefined && <Link to={sagaPagePathOf(service, data.parent.id)}>View parent</Link>}
       </p>
       <p className="actions">
-        <button type="button" disabled={!mayRetry} onClick={act('retry', `Retrying ${name}.`)}>
+        <ActionButton disabled={!mayRetry} run={act('retry', `Retrying ${name}.`)}>
           Retry now
-        </button>
-        <button type="button" disabled={!mayCancel} onClick={act('cancel', `Cancelling ${name}.`)}>
+        </ActionButton>
+        <ActionButton disabled={!mayCancel} run={act('cancel', `Cancelling ${name}.`)}>
           Cancel and compensate
-        </button>
+        </ActionButton>
       </p>
       <Resolutions details={data} path={path} />
       <ScrollableTable
