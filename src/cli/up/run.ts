@@ -265,9 +265,8 @@ export class TopologyRun {
 
     // A drill reports its faults by its own events, and an experiment has none.
     const isOfExperiment = who === 'drill' && this.#drills.experiment !== undefined;
-    const text = `${action} ${names.join(' ')}`;
-    if (who === 'operator') this.#remember('action', text);
-    if (isOfExperiment) this.#remember('action', `${text}, by an experiment`);
+    const text = `${action} ${names.join(' ')}${isOfExperiment ? ', by an experiment' : ''}`;
+    if (who === 'operator' || isOfExperiment) this.#remember('action', text);
 
     if (action === 'restart') return this.#restarter.restart(chosen, who);
     if (action === 'eject' || action === 'restore')

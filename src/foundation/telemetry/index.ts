@@ -9,6 +9,7 @@ export type {
 } from './charts/index.ts';
 export { type ExportSettings, readTelemetryEnvironment, type TelemetryEnvironment } from './environment.ts';
 export type { LogFields, LogLevel } from './fields.ts';
+export { LastingError } from './lasting-error.ts';
 export { limits as telemetryLimits } from './limits.ts';
 export { createLogger, type LogFormat, type Logger, type LoggerOptions } from './log.ts';
 export { durationBounds, Meter, type Reading, type ReportValue } from './metrics/meter.ts';

@@ -11,6 +11,8 @@ export const limits = {
    * is noted.
    */
   logValueCharsMax: 32 * 1024,
+  /** The time between two lines about the consequences of a `LastingError`. */
+  lastingErrorPauseMs: 60_000,
   /** Nested objects in a field are followed this deep. */
   logDepthMax: 5,
   /** Entries of one nested object or array that are shown. */

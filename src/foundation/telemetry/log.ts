@@ -7,6 +7,7 @@ import {
 import { ecsLogLineFormat, type LogServiceAttributes } from './ecs.ts';
 import { type LogFields, type LogLevel, sanitizeLogFields, withErrorStackField } from './fields.ts';
 import { jsonLogLineFormat } from './json.ts';
+import { isRepeatedConsequence } from './lasting-error.ts';
 import type { Attributes } from './metrics/metric.ts';
 import {
   flattenLogFields,
@@ -191,6 +192,8 @@ class LevelLogger implements Logger {
   #write(level: Exclude<LogLevel, 'silent'>, phrase: Phrase, fields: LogFields | undefined): void {
     const lead = typeof phrase === 'string' ? phrase : '';
     const given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
+    if (isRepeatedConsequence(given.error, this.#copies.wallMs)) return;
+
     const own = sanitizeLogFields(
       weights[level] >= weights.error || isBug(given.error) ? withErrorStackField(given) : given,
     );

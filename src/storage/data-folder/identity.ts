@@ -20,7 +20,8 @@ export interface DataIdentity {
   readonly isInherited: boolean;
 }
 
-const folderOf = ({ dataFolder, dataDir }: DataHome): string => dataDir ?? join(dataFolder, 'data');
+export const identityFolderOf = ({ dataFolder, dataDir }: DataHome): string =>
+  dataDir ?? join(dataFolder, 'data');
 
 /** Gives the data a new identity if it has none, or if it is empty. Call it before anything is stored. */
 export function ensureDataIdentity(home: DataHome): void {
@@ -39,16 +40,16 @@ export function renewDataIdentity(home: DataHome): void {
 
 /** Up to 0.11.0, a full disk could leave an empty file. */
 function hasIdentity(home: DataHome): boolean {
-  return Boolean(statSync(join(folderOf(home), identityFileName), { throwIfNoEntry: false })?.size);
+  return Boolean(statSync(join(identityFolderOf(home), identityFileName), { throwIfNoEntry: false })?.size);
 }
 
 function writeIdentity(home: DataHome, isInherited: boolean): void {
   const identity: DataIdentity = { id: randomUUID(), isInherited };
-  writeRecordFile(join(folderOf(home), identityFileName), JSON.stringify(identity));
+  writeRecordFile(join(identityFolderOf(home), identityFileName), JSON.stringify(identity));
 }
 
 function holdsData(home: DataHome): boolean {
-  const folder = folderOf(home);
+  const folder = identityFolderOf(home);
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isShared = home.dataDir !== undefined && isInDataFolder(home);
   const notData = ['lost+found', ...(isShared ? dataFolderEntries : [])];
@@ -57,7 +58,7 @@ function holdsData(home: DataHome): boolean {
 
 /** Returns the id of the restore that brought the data, if any. Compose has it beside the secrets. */
 export function readRestoreId(home: DataHome | undefined, secrets: string | undefined): string | undefined {
-  const folders = [secrets, home && folderOf(home)];
+  const folders = [secrets, home && identityFolderOf(home)];
   const file = folders
     .flatMap((folder) => (folder ? join(folder, restoreIdFileName) : []))
     .find(existsSync);

@@ -22,6 +22,7 @@ export {
   renewDataIdentity,
   restoreIdFileName,
 } from './identity.ts';
+export { type DataInventory, takeInventory } from './inventory.ts';
 export { noteLastPlace, readLastPlace } from './last-places.ts';
 export { makeFolder } from './make-folder.ts';
 export {

@@ -30,7 +30,7 @@ export type RecordedPlace = (RecordedFile | RecordedDatabase) & {
 
 const rootOf = ({ dataFolder, dataDir }: DataHome): string => dataDir ?? dataFolder;
 
-const folderOf = (home: DataHome): string =>
+export const placesFolderOf = (home: DataHome): string =>
   join(rootOf(home), isInDataFolder(home) ? 'places' : placesFolderName);
 
 const isInside = (folder: string, file: string): boolean => file.startsWith(join(folder, sep));
@@ -56,7 +56,7 @@ export function readRecordedPlace(home: DataHome, service: string): RecordedPlac
 
 function readRecord(home: DataHome, service: string): RecordedPlace | undefined {
   try {
-    const place = JSON.parse(readFileSync(join(folderOf(home), service), 'utf8')) as RecordedPlace;
+    const place = JSON.parse(readFileSync(join(placesFolderOf(home), service), 'utf8')) as RecordedPlace;
     if ('file' in place) return { ...place, file: resolve(rootOf(home), place.file) };
     return isOfEngines(home, service, place) ? undefined : place;
   } catch {
@@ -72,7 +72,7 @@ function isOfEngines(home: DataHome, service: string, { database, server }: Reco
 
 /** Returns the records as they are stored, by service. */
 export function listRecordedPlaces(home: DataHome): Record<string, RecordedPlace> {
-  const names = existsSync(folderOf(home)) ? readdirSync(folderOf(home)) : [];
+  const names = existsSync(placesFolderOf(home)) ? readdirSync(placesFolderOf(home)) : [];
   const entries = names.flatMap((service) => {
     const place = service.includes('.') ? undefined : readRecord(home, service);
     return place === undefined ? [] : [[service, storedFormOf(home, place)] as const];
@@ -89,12 +89,12 @@ export function replaceRecordedPlaces(
 }
 
 function forgetPlace(home: DataHome, service: string): void {
-  rmSync(join(folderOf(home), service), { force: true });
+  rmSync(join(placesFolderOf(home), service), { force: true });
 }
 
 /** Throws if the folder cannot be written. */
 export function recordPlace(home: DataHome, service: string, place: RecordedPlace): void {
-  writeRecordFile(join(folderOf(home), service), JSON.stringify(storedFormOf(home, place)));
+  writeRecordFile(join(placesFolderOf(home), service), JSON.stringify(storedFormOf(home, place)));
 }
 
 /** A path inside the home is relative, so that the folder can be moved or copied. */

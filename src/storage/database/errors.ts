@@ -1,11 +1,22 @@
 import { HoldfastError, recognizeAcrossCopies } from '../../foundation/std/index.ts';
+import { LastingError } from '../../foundation/telemetry/index.ts';
 import type { SqlStatement } from './engine.ts';
 import { limits } from './limits.ts';
 
 /** PostgreSQL's code for a transaction that it ended as idle. The SQLite engine uses it too. */
 export const idleTransactionCode = '25P03';
 
+/** A SQLite file is no longer at its path. Waiting does not help, and a restart loses the data. */
+export class DatabaseFileGone extends LastingError {
+  constructor(path: string) {
+    super(`${path} was deleted, moved or replaced.`);
+  }
+}
+
 function describeUnavailability(cause: unknown): string {
+  if (cause instanceof DatabaseFileGone)
+    return 'Nothing can be saved. Do not stop the service: its log says why, and how to rescue the data.';
+
   const wasIdle = cause instanceof Error && 'code' in cause && cause.code === idleTransactionCode;
   if (!wasIdle) return 'The database cannot be used right now: try again in a moment.';
 
@@ -23,7 +34,8 @@ export class DatabaseUnavailable extends HoldfastError {
   readonly isConflict: boolean;
 
   constructor(cause: unknown, kind: { readonly isTransient: boolean; readonly isConflict?: boolean }) {
-    super('unavailable', describeUnavailability(cause), { cause, retryAfterMs: 1_000 });
+    const publicDetails = cause instanceof DatabaseFileGone ? { code: 'database_gone' } : undefined;
+    super('unavailable', describeUnavailability(cause), { cause, retryAfterMs: 1_000, publicDetails });
     this.isTransient = kind.isTransient;
     this.isConflict = kind.isConflict ?? false;
   }

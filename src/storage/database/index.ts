@@ -31,6 +31,7 @@ export type { AnyTables, Migration, Migrations } from './migrations/list.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';
 export { type DatabasePlace, databasePlace } from './place.ts';
 export { ProcessConnections } from './process-connections.ts';
+export { keepForRescue } from './sqlite/rescue.ts';
 export type { StatementTimes } from './statement-times.ts';
 export type { DateColumn, Generated, TimestampColumn } from './table-types/column-types.ts';
 export type { DatabaseStatus, QueryEnded } from './telemetry.ts';

@@ -1,10 +1,11 @@
 import { execSync } from 'node:child_process';
-import { copyFileSync, readFileSync, rmSync } from 'node:fs';
-import { DatabaseSync } from 'node:sqlite';
+import { copyFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { extract } from 'tar';
 import { expect, it, onTestFinished } from 'vitest';
 import { accountOf, password, shopSettings, tokenIn, visitorAt } from '../testing/managed-shop.ts';
+import { personAt } from '../testing/person.ts';
 import { printedLinkIn, ServedShop } from '../testing/served-shop.ts';
 import { BrowserUser } from '../testing/visitor.ts';
 import { fixtureOf } from './testing/released-shop.ts';
@@ -12,9 +13,11 @@ import { fixtureOf } from './testing/released-shop.ts';
 const env = { PASSWORD_MEMORY_KIB: '8' };
 const ownerAt = (url, token) => visitorAt(url, async () => ({ authorization: `Bearer ${token}` }));
 
-it('keeps the good backup through a deleted folder, an empty start and the nightly backup', async () => {
-  await using shop = new ServedShop();
-  await using elsewhere = new ServedShop();
+/** A running shop that has changed since its nightly backup. */
+async function backedUpShop() {
+  const shop = new ServedShop();
+  const elsewhere = new ServedShop();
+  for (const each of [shop, elsewhere]) onTestFinished(() => each[Symbol.asyncDispose]());
   const archive = `${elsewhere.folder}/shop.tgz`;
   const nightly = () => shop.run(['backup', archive, '--yes']);
 
@@ -24,28 +27,72 @@ it('keeps the good backup through a deleted folder, an empty start and the night
   const owner = ownerAt(first.url, token);
   await owner.saveSettings({ ...shopSettings, name: 'Backed up' });
   expect(await nightly()).toMatchObject({ code: 0 });
-  const good = readFileSync(archive);
   await owner.saveSettings({ ...shopSettings, name: 'After the backup' });
+  return { shop, archive, nightly, first, token, owner };
+}
+
+it('rescues a deleted folder as the guide says, and then makes the next nightly backup', async () => {
+  const { shop, nightly, first, owner } = await backedUpShop();
+  const { url: link } = await owner.authen.invite({});
+  await visitorAt(first.url).authen.join({ ...accountOf('jun'), token: tokenIn({ url: link }) });
 
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
-  const visitor = await BrowserUser.come(first.url, browser, 1280, 'en-GB');
-  await visitor.signIn({ username: 'olga', password }, '/calendar');
+  const barber = await BrowserUser.come(first.url, browser, 1280, 'en-GB');
+  await barber.signIn({ username: 'jun', password }, '/calendar');
+  const signedOut = await BrowserUser.come(first.url, browser, 390, 'en-GB');
+  await signedOut.open('/signin');
 
+  const linesBefore = first.lines.length;
   rmSync(shop.folder, { recursive: true });
-  await expect(owner.saveSettings({ ...shopSettings, name: 'Lost' })).rejects.toThrow();
+  await expect(owner.saveSettings({ ...shopSettings, name: 'Lost' })).rejects.toThrow('Do not stop');
   expect((await fetch(`${first.url}/ready`)).status).toBe(503);
-  await visitor.page.reload();
-  await visitor.page.getByText('was deleted or moved on the server').waitFor();
-  expect(await nightly()).toMatchObject({ code: 1 });
 
-  const [, rescue] = /with: (cp .*?-wal) ;/.exec(await first.line(/booking.sqlite was deleted/));
-  execSync(rescue, { cwd: elsewhere.folder });
+  const warning = /so nothing can be saved. Do not stop the shop: its log says/;
+  await personAt(barber, true).inspect('data-gone-staff', warning);
+  const visitor = personAt(signedOut, true);
+  await visitor.submit({ Username: 'olga', Password: password }, 'Sign in');
+  await visitor.inspect('data-gone-sign-in', warning);
+  await visitor.page.reload();
+  await visitor.sees(warning);
+
+  expect(await nightly()).toMatchObject({ code: 1 });
+  expect(existsSync(shop.folder)).toBe(false);
+
+  // Every background task fails at least once in this time.
+  await setTimeout(12_000);
+  const lines = first.lines.slice(linesBefore);
+  const rescues = lines.filter((line) => line.includes('rescue='));
+  expect(rescues).toEqual([expect.stringMatching(/It cannot save .*warehouse\.duckdb/)]);
+  // The gateway still logs each request that fails.
+  const others = lines.filter((line) => /(WARN|ERROR) service=(?!gateway )/.test(line));
+  expect(others.length, others.join('\n')).toBeLessThan(10);
+
+  const guide = readFileSync(new URL('../../../docs/guides/barbershop-owner.md', import.meta.url), 'utf8');
+  const [, filter] = /^ *sudo journalctl -u shop.*? \| (.*)$/m.exec(guide);
+  const command = execSync(filter, { input: lines.join('\n'), encoding: 'utf8' });
+  expect(execSync(command, { encoding: 'utf8' })).toContain('The data is saved');
   await first.stop();
-  using rescued = new DatabaseSync(`${elsewhere.folder}/rescued-booking.sqlite`);
-  expect(JSON.stringify(rescued.prepare('SELECT * FROM shop_settings').all())).toContain(
-    'After the backup',
-  );
+
+  const { url } = await shop.serve(env);
+  const { token } = await visitorAt(url).authen.signIn({ username: 'olga', password });
+  const rescued = ownerAt(url, token);
+  expect((await rescued.shop()).settings.name).toBe('After the backup');
+  await rescued.saveSettings({ ...shopSettings, name: 'After the rescue' });
+  await expect
+    .poll(async () => {
+      await rescued.ask('POST', '/analytics/etl/run');
+      return (await rescued.ask('GET', '/analytics/barbers')).body.barbers;
+    })
+    .toMatchObject([{ first_name: 'jun' }]);
+  expect(await nightly()).toMatchObject({ code: 0 });
+});
+
+it('keeps the good backup through a deleted folder, an empty start and the nightly backup', async () => {
+  const { shop, archive, nightly, first, token } = await backedUpShop();
+  const good = readFileSync(archive);
+  rmSync(shop.folder, { recursive: true });
+  await first.stop();
 
   const empty = await shop.serve(env);
   expect(await nightly()).toMatchObject({ code: 1, text: expect.stringContaining('other data') });

@@ -113,6 +113,7 @@ const Shop = z.object({
   clock: OffsetTable.describe("The shop's time zone by the server's rules, which its mails follow too."),
   face: ShopFace,
   is_set_up: z.boolean(),
+  is_data_gone: z.boolean().describe('Whether its database was deleted or moved while it runs.'),
   has_owner: z.boolean(),
   mode: ShopMode,
   mail: z.enum(['smtp', 'folder', 'off']),
@@ -196,7 +197,7 @@ export const shopOperations = {
   disk: {
     http: 'GET /shop/disk',
     auth: 'required',
-    output: z.object({ is_full: z.boolean(), is_data_gone: z.boolean().optional() }),
+    output: z.object({ is_full: z.boolean() }),
   },
   saveSettings: {
     http: 'POST /shop',

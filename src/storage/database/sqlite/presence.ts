@@ -1,70 +1,68 @@
-import { readdirSync, statSync } from 'node:fs';
-import { basename, resolve } from 'node:path';
-import { shellQuote } from '../../../foundation/std/index.ts';
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Clock } from '../../../foundation/host/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
-
-interface OpenFile {
-  readonly path: string;
-  readonly dev: number;
-  readonly ino: number;
-}
+import { DatabaseFileGone } from '../errors.ts';
+import { limits } from '../limits.ts';
+import { describeRescue, isAt, type OpenFile } from './rescue.ts';
 
 /**
  * Watches that an open database and its write-ahead log are still at their paths. Writing and flushing a
  * deleted file succeeds, but the next start would not find those commits.
  */
 export class SqliteFilePresence {
-  readonly #path: string;
+  /** The open databases of this process, which share one rescue. */
+  static readonly #watched = new Set<SqliteFilePresence>();
+  static #isRescueDue = false;
+
   readonly #files: readonly OpenFile[];
+  readonly #clock: Clock;
   readonly #log: Logger | undefined;
-  #isReported = false;
+  /** The number of its files that the last rescue covers. */
+  #reportedCount = 0;
 
   /** Call it while the database is open. */
-  constructor(file: string, log: Logger | undefined) {
-    this.#path = resolve(file);
+  constructor(file: string, clock: Clock, log: Logger | undefined) {
+    this.#clock = clock;
     this.#log = log;
-    this.#files = [this.#path, `${this.#path}-wal`].map((path) => {
+    this.#files = [resolve(file), resolve(`${file}-wal`)].map((path) => {
       const { dev, ino } = statSync(path);
       return { path, dev, ino };
     });
+    SqliteFilePresence.#watched.add(this);
   }
 
   /** Returns an error if a file was deleted, moved or replaced. The log is told once for each loss. */
-  check(): Error | undefined {
-    const gone = this.#files.find((file) => !isAt(file, file.path));
-    if (gone === undefined) {
-      this.#isReported = false;
-      return undefined;
-    }
-
-    const problem = `${gone.path} was deleted, moved or replaced, so the database accepts no writes.`;
-    if (!this.#isReported) this.#log?.error({ error: `${problem} ${this.#rescueSteps()}` });
-    this.#isReported = true;
-    return new Error(problem);
+  check(): DatabaseFileGone | undefined {
+    const gone = this.#goneFiles();
+    if (gone.length > this.#reportedCount) this.#logRescueSoon();
+    else this.#reportedCount = gone.length;
+    return gone[0] && new DatabaseFileGone(gone[0].path);
   }
 
-  /** Linux keeps a deleted file readable under /proc for as long as a process has it open. */
-  #rescueSteps(): string {
-    const ifMoved = 'If it was moved, move it back.';
-    if (process.platform !== 'linux') return `${ifMoved} Otherwise stop the service, and restore a backup.`;
-
-    const folder = `/proc/${process.pid}/fd`;
-    const descriptors = readdirSync(folder).map((name) => `${folder}/${name}`);
-    const copy = shellQuote(`rescued-${basename(this.#path)}`);
-    const [database, log] = this.#files.map((file) => descriptors.find((each) => isAt(file, each)));
-    return (
-      `${ifMoved} Otherwise this process has the only copy, so do not stop it yet. Save the copy with: ` +
-      `cp ${database} ${copy} && cp ${log} ${copy}-wal ; then stop the service, and move those two files ` +
-      `to ${this.#path} and ${this.#path}-wal`
-    );
+  close(): void {
+    SqliteFilePresence.#watched.delete(this);
   }
-}
 
-function isAt({ dev, ino }: OpenFile, path: string): boolean {
-  try {
-    const found = statSync(path);
-    return found.ino === ino && found.dev === dev;
-  } catch {
-    return false;
+  #goneFiles(): OpenFile[] {
+    return this.#files.filter((file) => !isAt(file, file.path));
+  }
+
+  #logRescueSoon(): void {
+    if (SqliteFilePresence.#isRescueDue || this.#log === undefined) return;
+
+    SqliteFilePresence.#isRescueDue = true;
+    this.#clock.setTimer(limits.rescueDelayMs, () => {
+      SqliteFilePresence.#isRescueDue = false;
+
+      // Several services may have one file open.
+      const goneByPath = new Map<string, OpenFile>();
+      for (const database of SqliteFilePresence.#watched) {
+        const gone = database.#goneFiles();
+        database.#reportedCount = gone.length;
+        for (const file of gone) goneByPath.set(file.path, file);
+      }
+      if (goneByPath.size > 0) this.#log?.error(describeRescue([...goneByPath.values()]));
+    });
   }
 }

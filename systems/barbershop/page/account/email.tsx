@@ -54,7 +54,7 @@ export function UnopenedLinkNotice() {
   const { value } = useAsyncValue(authenApi.email, limits.appointmentsRefreshMs);
   if (!value?.pending || value.verified) return null;
   return (
-    <p className="unopened-link" role="status">
+    <p className="page-notice" role="status">
       {t('Open the link that we sent to {email}.', { email: value.pending })}
     </p>
   );

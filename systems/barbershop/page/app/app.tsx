@@ -4,6 +4,7 @@ import { currentFragment, currentRoute } from '../foundation/address.ts';
 import { messageStore } from '../foundation/language.ts';
 import { useStore } from '../foundation/store.ts';
 import { sessionStore } from '../session/session.ts';
+import { DataGoneWarning } from '../shop/data-gone.tsx';
 import { reloadShop, useShopState } from '../shop/shop.tsx';
 import { Frame } from './frame.tsx';
 import { publicPageAt } from './routes.tsx';
@@ -37,7 +38,7 @@ export function App() {
   if (path === '/' && shop?.is_set_up)
     return <Frame visitor="guest">{publicPageAt('/book', undefined)}</Frame>;
   return (
-    <Frame visitor="guest">
+    <Frame visitor="guest" notices={<DataGoneWarning />}>
       <SignedOutPage />
     </Frame>
   );

@@ -16,6 +16,7 @@ import { userWithSentLink } from '../session/account.ts';
 import { getRefreshedSession } from '../session/clients.ts';
 import { PasswordDialog } from '../session/fresh-session.tsx';
 import type { Session } from '../session/session.ts';
+import { DataGoneWarning } from '../shop/data-gone.tsx';
 import { reloadShop, WithShop } from '../shop/shop.tsx';
 import { MyVisitsPage } from '../visits/my-visits.tsx';
 import { Frame, GoHome } from './frame.tsx';
@@ -54,7 +55,12 @@ export function SignedIn({
     <Frame
       visitor={session.userType}
       chatBadge={<UnreadBadge count={unread} max={99} />}
-      notices={session.userType === 'admin' ? <OwnerWarnings /> : remindsOfLink && <UnopenedLinkNotice />}
+      notices={
+        <>
+          {session.userType !== 'customer' && <DataGoneWarning />}
+          {session.userType === 'admin' ? <OwnerWarnings /> : remindsOfLink && <UnopenedLinkNotice />}
+        </>
+      }
     >
       {children ?? privatePageAt(path, session)}
       <PasswordDialog session={session} />

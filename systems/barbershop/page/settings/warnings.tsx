@@ -62,15 +62,9 @@ export function OwnerWarnings() {
       !isLocal(location.origin) &&
       t('Your links lead to {url}, which customers cannot reach.', { url: shop.public_url }),
   ].filter(Boolean);
-  if (warnings.length === 0 && !disk?.is_full && !disk?.is_data_gone) return null;
+  if (warnings.length === 0 && !disk?.is_full) return null;
   return (
     <aside className="warnings" aria-label={t('Warnings')}>
-      {disk?.is_data_gone && (
-        <b>
-          {t('The shop’s data was deleted or moved on the server, so nothing can be saved.')}{' '}
-          {t('Do not stop the shop: its log says how to rescue the data.')}{' '}
-        </b>
-      )}
       {disk?.is_full && (
         <b>
           {t(

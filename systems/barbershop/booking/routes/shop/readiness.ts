@@ -39,15 +39,14 @@ export const readinessHandlers = {
     };
   },
 
-  async disk(_, { env, database }) {
-    const isGone = database.status().servers.some((server) => server.isGone);
+  async disk(_, { env }) {
     const dataFolder = env.variables.HOLDFAST_DATA_FOLDER;
     // A service that is started by hand, or simulated, names a data folder that nothing creates.
     const hasFolder = dataFolder !== undefined && existsSync(dataFolder);
-    if (isGone || !hasFolder) return { is_full: false, is_data_gone: isGone };
+    if (!hasFolder) return { is_full: false };
 
     const { bavail: freeBlocks, bsize: blockBytes } = await statfs(dataFolder);
-    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin, is_data_gone: false };
+    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin };
   },
 } satisfies Partial<BookingHandlers>;
 

@@ -42,6 +42,7 @@ export const shopHandlers = {
       clock: offsetTableOf(catalog.settings.time_zone, nowMsOf(context)),
       face: await readFace(database),
       is_set_up: catalog.settings.isSetUp,
+      is_data_gone: database.status().servers.some((server) => server.isGone),
       has_owner: roster.staff.some((member) => member.is_owner),
       mode: roster.mode,
       mail: mailDeliveryOf(config, roster.is_demo),
