@@ -325,6 +325,8 @@ describe('the experiments', () => {
     await step(3);
     await textOf('Messages').toMatch(/gives up waiting for authen-1[\s\S]*to authen-2 \(attempt 2\)/);
     expect(await step(4)).toBe('20 of 22 requests succeeded. 2 were refused as too busy.');
+    const { y, height } = await stepItem(5).getByRole('button').boundingBox();
+    expect(y + height).toBeLessThanOrEqual(page.viewportSize().height);
     await step(5);
     await textOf('authen-1').toMatch(/breaker\s+open/);
     await expectReadablePicture();
