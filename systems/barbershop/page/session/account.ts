@@ -63,7 +63,10 @@ export async function beginSession(issued: IssuedSession, remembers = true): Pro
   if (language !== undefined) void authenApi.setLanguage({ language }).catch(() => {});
 }
 
-export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0];
+export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0] & {
+  readonly username: string;
+  readonly password: string;
+};
 
 export async function signUp({
   email,
