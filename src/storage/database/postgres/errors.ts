@@ -29,6 +29,8 @@ const sqlStateOf = (error: unknown): unknown => (error as { code?: unknown } | u
 /** Whether the server does not support the statement. A standby says so of an unlogged table. */
 export const isUnsupportedError = (error: unknown): boolean => sqlStateOf(error) === '0A000';
 
+export const isInFailedTransactionError = (error: unknown): boolean => sqlStateOf(error) === '25P02';
+
 const refusedFunctionStates: readonly unknown[] = [
   '0A000', // feature_not_supported
   '42501', // insufficient_privilege

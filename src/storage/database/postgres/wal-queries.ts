@@ -1,4 +1,5 @@
 /** The queries that read a server's role, timeline and WAL position. */
+import { hasUserFunctionsSql } from './user-functions.ts';
 
 export interface WalQueries {
   readonly health: string;
@@ -35,14 +36,16 @@ export const walQueries: WalQueries = {
     CASE WHEN standby THEN pg_last_wal_replay_lsn() - '0/0' ELSE ${primaryLsn} END AS lsn,
     CASE WHEN NOT standby THEN ${isUnflushed} END AS is_unflushed,
     CASE WHEN standby THEN ${standbyTimeline} ELSE ${primaryTimeline} END AS timeline_id,
-    (pg_control_system()).system_identifier::text AS system_id, ${epoch} AS epoch
+    (pg_control_system()).system_identifier::text AS system_id, ${epoch} AS epoch,
+    ${hasUserFunctionsSql} AS has_functions
     FROM pg_is_in_recovery() AS standby`,
 };
 
 /** For a single host that refuses the WAL functions. No position or timeline is compared with its own. */
 export const queriesWithoutWal: WalQueries = {
   epoch: startTimes,
-  health: `SELECT ${mode} AS mode, '0' AS lsn, 0 AS timeline_id, '' AS system_id, ${startTimes} AS epoch
+  health: `SELECT ${mode} AS mode, '0' AS lsn, 0 AS timeline_id, '' AS system_id, ${startTimes} AS epoch,
+    ${hasUserFunctionsSql} AS has_functions
     FROM pg_is_in_recovery() AS standby`,
 };
 
