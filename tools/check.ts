@@ -15,7 +15,9 @@ const pages = globSync('{systems,src/servers}/*/page/tsconfig.json', { cwd: root
 const parts: Readonly<Record<string, readonly string[]>> = {
   'format and lint': ['node_modules/@biomejs/biome/bin/biome', 'check', ...level, colors, '.'],
   types: [...tsc, '-p', '.'],
-  ...Object.fromEntries(pages.map((folder) => [`types of ${folder}`, [...tsc, '-p', folder]])),
+  ...Object.fromEntries(
+    pages.map((folder) => [`types of ${folder}`, ['tools/pages/check-types.ts', folder]]),
+  ),
   tidy: ['tools/tidy/main.ts'],
   'dead code': ['node_modules/knip/bin/knip.js', '--no-progress', '--no-config-hints'],
 };
