@@ -71,6 +71,16 @@ test('reads what editors on Windows save, and refuses what it would misread', ()
   expect(() => migrationsIn(join(folder, 'gone'))).toThrow('no folder of migrations');
 });
 
+test.each([
+  ['alone', {}],
+  ['beside a migration of Prisma 7', { '1_a/migration.sql': 'CREATE TABLE a (n INTEGER);' }],
+  ['beside a journal of drizzle-kit', { 'meta/_journal.json': '{"entries":[]}' }],
+])('refuses a migration of Prisma 8 %s', (_, others) => {
+  expect(() => read({ ...others, 'app/20300102T0900_init/ops.json': '[]' })).toThrow(
+    /20300102T0900_init.ops\.json is a migration of Prisma 8/,
+  );
+});
+
 test('continues where Prisma has stopped, and names a file that fails or was edited', async () => {
   const { place } = await removeAfterTest(newSqlite());
   const before = await openTestDatabaseWithMigrations(place, []);

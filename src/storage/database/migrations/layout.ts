@@ -36,6 +36,14 @@ const isNumbered = (name: string): boolean => versionKeyOf(name) !== undefined;
 export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   if (!isFolder(folder)) throw refusal(`There is no folder of migrations at ${folder}.`);
 
+  const [operations] = globSync('**/ops.json', { cwd: folder }).sort();
+  if (operations !== undefined) {
+    throw refusal(
+      `${join(folder, operations)} is a migration of Prisma 8, which Holdfast does not read. ` +
+        'Write its statements as an SQL file, and move it out of the folder.',
+    );
+  }
+
   const names = readdirSync(folder).filter((name) => !name.startsWith('.'));
   const journal = join(folder, 'meta', '_journal.json');
   if (existsSync(journal)) return drizzleLayout(folder, names, journal);

@@ -28,6 +28,7 @@ it.each([
     `with DROP TABLE${name}`,
     rebuild().with(2, `DROP TABLE${name}`),
   ]),
+  ['after a comment that has a quote', rebuild().with(2, "/* /* it's */ DROP/**/TABLE main.users")],
   ['after an empty statement', rebuild().with(2, '; DROP TABLE users')],
   [
     'in a function',

@@ -1,4 +1,34 @@
-import type { DatabaseSync } from 'node:sqlite';
+import { constants, type DatabaseSync } from 'node:sqlite';
+
+const { SQLITE_DENY, SQLITE_DROP_TABLE, SQLITE_OK, SQLITE_PRAGMA } = constants;
+
+/** Asks SQLite whether a statement drops a table, or turns foreign keys off. The statement does not run. */
+export function needsRebuild(native: DatabaseSync, sql: string): boolean {
+  // Setting an authorizer makes SQLite compile every prepared statement again.
+  if (!/\b(drop|pragma)\b/i.test(sql)) return false;
+
+  let isNeeded = false;
+  native.setAuthorizer((action, name, value) => {
+    if (action === SQLITE_DROP_TABLE) isNeeded = true;
+    if (action !== SQLITE_PRAGMA) return SQLITE_OK;
+
+    isNeeded ||=
+      name?.toLowerCase() === 'foreign_keys' &&
+      value !== null &&
+      !/^(on|true|yes|\+?0*[1-9]\d*)$/i.test(value);
+    // Some pragmas take effect as they are compiled.
+    return SQLITE_DENY;
+  });
+
+  try {
+    native.prepare(sql);
+  } catch {
+    // If the statement is invalid, running it reports that.
+  } finally {
+    native.setAuthorizer(null);
+  }
+  return isNeeded;
+}
 
 /**
  * A migration that drops tables, as sqlite.org/lang_altertable.html (section 8) prescribes for changing a
