@@ -32,7 +32,8 @@ export function* readingsOfConditionalValues(outline: string): Iterable<string> 
   }
 }
 
-const coalesceOf = (values: readonly string[]): string => `coalesce(${values.join(',')})`;
+const coalesceOf = (values: readonly string[]): string =>
+  `coalesce(${values.map((value) => value.replace(/^ ?\(([^()]*)\) ?$/, '$1')).join(',')})`;
 
 function withoutInnermostIifs(outline: string): string {
   return outline.replaceAll(iifCall, (call, list: string) => {

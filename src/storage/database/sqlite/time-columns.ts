@@ -21,14 +21,19 @@ export const mentionsSqliteTime = /current_timestamp|datetime\s*\(/i;
 
 export const wordOf = (name: string): string => outlineWordOf(name, 'sqlite');
 
-export const isTimestampColumn = ({ type }: ColumnRow): boolean => type === columnTypePlaceholders.timestamp.sqlite;
+export const isTimestampColumn = ({ type }: ColumnRow): boolean =>
+  type === columnTypePlaceholders.timestamp.sqlite;
 
 /** Returns the column's name as a statement must write it. */
 export const identifierOf = ({ name }: ColumnRow): string =>
   wordOf(name) === name.toLowerCase() ? name : quoteIdentifier(name);
 
 /** Whether any row has a value in the column that matches a GLOB pattern. This may scan the table. */
-export async function holdsValueLike({ table, name }: ColumnRow, glob: string, send: Send): Promise<boolean> {
+export async function holdsValueLike(
+  { table, name }: ColumnRow,
+  glob: string,
+  send: Send,
+): Promise<boolean> {
   const sql = `SELECT 1 FROM ${quoteIdentifier(table)} WHERE ${quoteIdentifier(name)} GLOB '${glob}' LIMIT 1`;
   return (await send({ sql, parameters: [] })).rows.length > 0;
 }
@@ -72,4 +77,3 @@ function columnsMeantBy(
   const nearest = columns.filter(qualifier === undefined ? isOwn : isQualifiedBy);
   return nearest.length > 0 ? nearest : columns;
 }
-

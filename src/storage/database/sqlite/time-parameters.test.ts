@@ -38,16 +38,18 @@ it.each([
   await expect((await open())(text, midnight)).rejects.toThrow('Write datetime(?)');
 });
 
-it.each(['2030-02-01T00:00:00Z', '2030-02-01 00:00:00', '2030-02-01T01:00:00.000+01:00', midnight.toUTCString()])(
-  'refuses a {timestamp} against %s, also after a Date in the same statement',
-  async (text) => {
-    const run = await open();
-    const select = 'SELECT n FROM invoices WHERE at >= ?';
+it.each([
+  '2030-02-01T00:00:00Z',
+  '2030-02-01 00:00:00',
+  '2030-02-01T01:00:00.000+01:00',
+  midnight.toUTCString(),
+])('refuses a {timestamp} against %s, also after a Date in the same statement', async (text) => {
+  const run = await open();
+  const select = 'SELECT n FROM invoices WHERE at >= ?';
 
-    expect(await run(select, midnight)).toEqual([{ n: 1 }]);
-    await expect(run(select, text)).rejects.toThrow(/^invoices\.at is a \{timestamp\}.* Pass a Date/);
-  },
-);
+  expect(await run(select, midnight)).toEqual([{ n: 1 }]);
+  await expect(run(select, text)).rejects.toThrow(/^invoices\.at is a \{timestamp\}.* Pass a Date/);
+});
 
 it.each([
   ['SELECT n FROM invoices WHERE at >= ?', '2030-02-01'],

@@ -7,7 +7,16 @@ import { changesSchema } from '../operation.ts';
 import { outlineOf } from '../values/outline.ts';
 import { isTimestampText } from '../values/types.ts';
 import { comparedColumnsOf, timePatterns } from './compared-columns.ts';
-import { type ColumnRow, columnsComparedWith, holdsValueLike, identifierOf, isTimestampColumn, mentionsSqliteTime, type Send, wordOf } from './time-columns.ts';
+import {
+  type ColumnRow,
+  columnsComparedWith,
+  holdsValueLike,
+  identifierOf,
+  isTimestampColumn,
+  mentionsSqliteTime,
+  type Send,
+  wordOf,
+} from './time-columns.ts';
 
 /** What one parameter of a statement is compared with. */
 interface Comparison {
@@ -31,7 +40,10 @@ const timeTextLengthMax = 100;
 
 /** A plain date has no time of day, and sorts before every time of its day. */
 const isOtherTimeText = (value: unknown): value is string =>
-  typeof value === 'string' && value.length <= timeTextLengthMax && /\d[:T]\d\d/i.test(value) && !isTimestampText(value);
+  typeof value === 'string' &&
+  value.length <= timeTextLengthMax &&
+  /\d[:T]\d\d/i.test(value) &&
+  !isTimestampText(value);
 
 const isTime = (value: unknown): boolean => isDate(value) || isOtherTimeText(value);
 
@@ -65,8 +77,10 @@ export class TimeParameterGuard {
     if (this.#cleanColumns.size === 0 || verb === 'DELETE') return;
 
     const text = sql.toLowerCase();
-    const isInSqliteFormat = (value: unknown): boolean => typeof value === 'string' && sqliteTimeText.test(value);
-    const writesTime = mentionsSqliteTime.test(sql) || /'\S{10} \d\d:/.test(sql) || parameters.some(isInSqliteFormat);
+    const isInSqliteFormat = (value: unknown): boolean =>
+      typeof value === 'string' && sqliteTimeText.test(value);
+    const writesTime =
+      mentionsSqliteTime.test(sql) || /'\S{10} \d\d:/.test(sql) || parameters.some(isInSqliteFormat);
 
     for (const [key, { column }] of this.#cleanColumns) {
       if (!text.includes(column.table.toLowerCase())) continue;
@@ -84,13 +98,23 @@ export class TimeParameterGuard {
 
     const outline = known?.outline ?? outlineOf(sql, 'sqlite');
     const parameters = known?.parameters ?? comparedParametersOf(outline);
-    const statement = { outline, parameters, comparisons: new Map(), untilMs: nowMs + limits.timeComparisonRecheckMs };
+    const statement = {
+      outline,
+      parameters,
+      comparisons: new Map(),
+      untilMs: nowMs + limits.timeComparisonRecheckMs,
+    };
     if (this.#statements.size >= limits.checkedStatementsMax) this.#statements.clear();
     if (sql.length <= limits.checkedStatementLengthMax) this.#statements.set(sql, statement);
     return statement;
   }
 
-  async #checkParameters(known: KnownStatement, indexes: readonly number[], values: readonly unknown[], send: Send): Promise<void> {
+  async #checkParameters(
+    known: KnownStatement,
+    indexes: readonly number[],
+    values: readonly unknown[],
+    send: Send,
+  ): Promise<void> {
     for (const index of indexes) {
       const comparison = known.comparisons.get(index) ?? (await comparisonOf(known, index, send));
       known.comparisons.set(index, comparison);
@@ -120,7 +144,8 @@ export class TimeParameterGuard {
   }
 }
 
-const besideOperator = /(?<=([<>=]|\bis( not)?|\bbetween|\bbetween \S+ and) ?)\?|\?\d* ?([<>=]|!=|(is|(not )?between)\b)/y;
+const besideOperator =
+  /(?<=([<>=]|\bis( not)?|\bbetween|\bbetween \S+ and) ?)\?|\?\d* ?([<>=]|!=|(is|(not )?between)\b)/y;
 
 /** Returns the parameters that stand beside an operator of comparison: their offsets in the outline, by index. */
 function comparedParametersOf(outline: string): Map<number, number[]> {
@@ -137,13 +162,21 @@ function comparedParametersOf(outline: string): Map<number, number[]> {
   return offsets;
 }
 
-async function comparisonOf({ outline, parameters }: KnownStatement, index: number, send: Send): Promise<Comparison> {
+async function comparisonOf(
+  { outline, parameters }: KnownStatement,
+  index: number,
+  send: Send,
+): Promise<Comparison> {
   const offsets = parameters.get(index) ?? [];
   const withParameterAs = (word: string): string =>
     outline.replaceAll(/\?\d*/g, (other, offset) => (offsets.includes(offset) ? word : other));
 
   const name = '_parameter';
-  const comparedWithFunction = comparedColumnsOf(withParameterAs(` ${name} `), timePatterns.sqlite, new Set([name]));
+  const comparedWithFunction = comparedColumnsOf(
+    withParameterAs(` ${name} `),
+    timePatterns.sqlite,
+    new Set([name]),
+  );
   const isWithSqliteTime = comparedWithFunction.some(({ reference }) => reference === name);
 
   // A subquery may convert a column, and give the result the column's name.
