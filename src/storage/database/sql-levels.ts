@@ -6,7 +6,8 @@ type LevelRewriter = (level: string, inner: readonly string[]) => string;
 /** The source of a pattern for a pair of parentheses within a level. It captures their number. */
 export const groupSource = String.raw`\s*\(§(\d+)\)`;
 /** The source of a pattern for the clauses that may follow an aggregate's parentheses. */
-export const filterAndWindowSource = String.raw`(?:\s*filter\s*\(§\d+\))?(?:\s*over\b\s*(?:\(§\d+\)|'\d+'|\w+))?`;
+export const filterAndWindowSource =
+  String.raw`(?:\s*filter\s*\(§\d+\))?` + String.raw`(?:\s*over\b\s*(?:\(§\d+\)|'\d+'|\w+))?`;
 
 /**
  * Rewrites a statement one level of parentheses at a time, innermost first, so that a pattern need not count

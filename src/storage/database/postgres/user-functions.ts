@@ -15,8 +15,8 @@ export const userFunctionsQuery: SqlStatement = {
 const call = /[\w"]\(/;
 
 /**
- * Whether a statement may run a function that is not PostgreSQL's own, directly or through a trigger, a policy
- * or a view. Such a function may change the session.
+ * Whether a statement may run a function that is not PostgreSQL's own, directly or through a trigger, a
+ * policy or a view. Such a function may change the session.
  */
 export class UserFunctionWatch {
   readonly #clock: Clock;

@@ -1,4 +1,4 @@
-/** Lets the check of time comparisons follow CASE and iif, which return one of their values as coalesce does. */
+/** Lets the check of time comparisons follow CASE and iif, which choose a value as coalesce does. */
 
 const beforeValue = 'select|distinct|where|having|on|case|when|then|else|and|or|not|is|between|as|by';
 const caseStartOrEnd = new RegExp(
@@ -15,8 +15,8 @@ const iifCall = new RegExp(String.raw`\bi?if ?\(((?:[^()]|${group})*)\)`, 'g');
 const argument = new RegExp(`(?:[^(),]|${group})+`, 'g');
 
 /**
- * Yields the outline, and then the outline with each further level of these expressions written as a coalesce of
- * their values. A condition is lost in that, so each reading must be checked.
+ * Yields the outline, and then the outline with each further level of these expressions written as a
+ * coalesce of their values. A condition is lost in that, so each reading must be checked.
  */
 export function* readingsOfConditionalValues(outline: string): Iterable<string> {
   let reading = withMarkedCaseEnds(outline);

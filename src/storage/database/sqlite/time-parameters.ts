@@ -147,7 +147,7 @@ export class TimeParameterGuard {
 const besideOperator =
   /(?<=([<>=]|\bis( not)?|\bbetween|\bbetween \S+ and) ?)\?|\?\d* ?([<>=]|!=|(is|(not )?between)\b)/y;
 
-/** Returns the parameters that stand beside an operator of comparison: their offsets in the outline, by index. */
+/** Returns the offsets in the outline of each parameter that stands beside a comparison's operator. */
 function comparedParametersOf(outline: string): Map<number, number[]> {
   const offsets = new Map<number, number[]>();
   let count = 0;
@@ -188,14 +188,14 @@ async function comparisonOf(
 
 const functionError = (index: number): Error =>
   new Error(
-    `Parameter ${index + 1} is a Date, which SQLite compares wrongly with CURRENT_TIMESTAMP and datetime(). ` +
-      'Write datetime(?) for it.',
+    `Parameter ${index + 1} is a Date, which SQLite compares wrongly with CURRENT_TIMESTAMP and ` +
+      'datetime(). Write datetime(?) for it.',
   );
 
 const columnError = (column: ColumnRow): Error =>
   new Error(
     `${keyOf(column)} holds times in SQLite's own format, as CURRENT_TIMESTAMP writes them, which SQLite ` +
-      `compares wrongly with a Date. Write datetime(${identifierOf(column)}) < datetime(?), with your operator.`,
+      `compares wrongly with a Date. Compare it as in datetime(${identifierOf(column)}) < datetime(?).`,
   );
 
 const spellingError = (column: ColumnRow, index: number): Error =>

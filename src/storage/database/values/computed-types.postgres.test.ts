@@ -83,7 +83,7 @@ it.each([
   'SELECT min(at) OVER "w" AS last FROM t WINDOW "w" AS (ORDER BY at)',
   'WITH r (due) AS (SELECT at FROM t) SELECT (SELECT max(due) FROM r) AS last',
   'SELECT max(DISTINCT at) AS last FROM t HAVING count(*) > 0',
-  'SELECT max(at) AS last FROM t GROUP BY 1 + 1 HAVING max(at) IN (SELECT min(at) FROM t HAVING count(*) > 0)',
+  'SELECT max(at) AS last FROM t GROUP BY 1 + 1 HAVING max(at) IN (SELECT min(at) FROM t HAVING 1)',
   'SELECT coalesce(coalesce(coalesce(coalesce(max((at)), 1), 2), 3), 4) /* max( */ AS last FROM t',
   'UPDATE t SET at = at RETURNING coalesce(at, NULL) AS last',
 ])('gives a Date on SQLite for %s', async (select) => {
