@@ -126,6 +126,14 @@ describe.each(['saga', 'call'])("a %s whose shared transform stamps the handler'
   });
 });
 
+it.each(['saga', 'call'])('lets a %s normalize a new text, but not extend one again', async (receiver) => {
+  const Email = of(z.string().transform((text) => text.toLowerCase()));
+  const Tagged = of(z.string().transform((text) => `#${text}`));
+
+  expect(await passOn(receiver, Email, { value: 'A' }, () => ({ value: 'Bob' }))).toEqual({ value: 'bob' });
+  expect(await passOn(receiver, Tagged, { value: 'a' }, copy)).toEqual(twice);
+});
+
 it("transforms a new value that a step sends, although the handler's input has the transform", async () => {
   const Bank = defineApi('bank', { take: { input: of(Cents), output: z.number() } });
   const Shop = defineApi('shop', { buy: { input: of(Cents), output: z.any() } });

@@ -2,7 +2,7 @@
 import { isObject } from '../json.ts';
 import type { FieldProblem, Schema } from '../schema.ts';
 import { includesTransform, transformsOf } from '../transforms.ts';
-import { isConvertedOnce } from './conversions.ts';
+import { isConvertedOnce, isNormalizedText } from './conversions.ts';
 import {
   changedResultsOf,
   isSameJson,
@@ -57,7 +57,10 @@ async function problemsOf(
   if (changed.length === 0) return undefined;
 
   for (const suspect of await reproducibleResultsOf(changed, schema, given)) {
-    const isHarmless = (await isConvertedOnce(suspect)) || (await differsEachTime(suspect, input));
+    const isHarmless =
+      (await isConvertedOnce(suspect)) ||
+      (await isNormalizedText(suspect)) ||
+      (await differsEachTime(suspect, input));
     if (!isHarmless) return refusalOf(suspect).problems;
   }
   return undefined;
