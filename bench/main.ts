@@ -32,6 +32,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   telemetry: async () => (await import('./telemetry/bench.ts')).benchTelemetry(),
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
   database: async () => (await import('./database/bench.ts')).benchDatabase(),
+  'db-copy': async () => (await import('./database/copy.ts')).benchDatabaseCopy(),
   api: async () => (await import('./api/bench.ts')).benchTypedApiOverhead(),
   endpoints: async () => (await import('./endpoints/bench.ts')).benchEndpoints(),
   shop: async () => (await import('./shop/bench.ts')).benchShop(),

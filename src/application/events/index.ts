@@ -18,5 +18,6 @@ export {
   planConsumers,
   usesEvents,
 } from './options.ts';
+export { eventMarkMigrations, eventMigrations } from './schema.ts';
 export { enablePublishing, openEvents, withEvents } from './service.ts';
 export { type EventsStatus, eventsPath } from './wire.ts';

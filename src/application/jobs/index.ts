@@ -20,5 +20,6 @@ export {
   type Schedule,
   usesJobs,
 } from './options.ts';
+export { jobTableMigrations } from './schema.ts';
 export { enableEnqueuing, openJobs, withJobs } from './service.ts';
 export { type JobDetails, type JobsStatus, jobsPath } from './wire.ts';

@@ -76,5 +76,6 @@ export { type Variable, variable } from './settings/variable.ts';
 export { readVariables, type VariablesOf, type VariablesSchema } from './settings/variables.ts';
 export { openDeclaredDatabase } from './storage/database.ts';
 export { type DatabaseReport, databaseReportOf } from './storage/database-command.ts';
+export { missingUrlChannelName, type PrivatePostgresReply } from './storage/postgres-only.ts';
 export type { HandleMessage, ReceivedMessage } from './telemetry/messages.ts';
 export type { EndedRequest, RequestTelemetry } from './telemetry/requests.ts';

@@ -49,4 +49,10 @@ export {
   serveTransactionRoutes,
   type TransactionRoute,
 } from './route.ts';
+export {
+  childSagaMigrations,
+  coordinatorMigrations,
+  participantMigrations,
+  transactionTablePrefix,
+} from './schema.ts';
 export { type HeldLocks, locksPath, transactionsPath } from './wire.ts';

@@ -53,6 +53,8 @@ export interface VerifiedBackupManifest extends BackupManifest {
   readonly identities: ReadonlyMap<string, DataIdentity>;
   /** The stores that have more than hidden files. */
   readonly filledStores: ReadonlySet<string>;
+  /** Whether any file is data of a service, and not only a secret, a record or a database of the platform. */
+  readonly hasServiceData: boolean;
   readonly logs: readonly StoredLog[];
 }
 
@@ -91,11 +93,13 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
   const identities = new Map<string, DataIdentity>();
   const filledStores = new Set<string>();
   const logs: StoredLog[] = [];
+  let hasServiceData = false;
   try {
     const manifest = await readBackupArchive(file, async (store, stored) => {
       for await (const { path, body } of stored) {
         if (!path.startsWith('.')) filledStores.add(store);
         if (body === undefined) continue;
+        hasServiceData ||= isServiceData(store, path);
         if (path === 'PG_VERSION') postgresVersion = (await consumers.text(body)).trim();
         else if (path === identityFileName)
           identities.set(store, (await consumers.json(body)) as DataIdentity);
@@ -105,7 +109,7 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
         else for await (const _ of body);
       }
     });
-    return { ...manifest, postgresVersion, identities, filledStores, logs };
+    return { ...manifest, postgresVersion, identities, filledStores, hasServiceData, logs };
   } catch (error) {
     const isCut = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
     const damage = isCut ? 'is truncated' : `is corrupt (${describeError(error)})`;
@@ -113,6 +117,10 @@ export async function verifyBackupArchive(file: FileHandle, name: string): Promi
     throw new HoldfastError('invalid_argument', `${name} ${problem}.`);
   }
 }
+
+/** The revocations of the gateway and of `serve` mean nothing without the services' users. */
+const isServiceData = (store: string, path: string): boolean =>
+  store !== 'secrets' && !path.startsWith('.') && !/(^|\/)(gateway|holdfast)\.sqlite[^/]*$/.test(path);
 
 /** The store `engines` has a folder for each server of one cluster. */
 const isPostgresControlFile = (store: string, path: string): boolean =>

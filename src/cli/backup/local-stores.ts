@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import {
   claimsFolderName,
+  copiedFolderName,
   dataFolderEntries,
   identityFileName,
   placesFolderName,
@@ -82,7 +83,7 @@ function isDataIn(dataDir: string, entry: string, { configFile, dataFolder }: Lo
 
 /** Returns the store's entries in its own folder, or in a copy of it. */
 export function entryNamesOf(store: LocalStore, folder = store.folder): string[] {
-  const neverData = [stagingFolderName, claimsFolderName, 'lost+found'];
+  const neverData = [stagingFolderName, claimsFolderName, copiedFolderName, 'lost+found'];
   if (store.folder === store.root) neverData.push(basename(restoreMarkerPathOf(store.root)));
 
   const names = existsSync(folder) ? readdirSync(folder) : [];

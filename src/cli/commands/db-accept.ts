@@ -1,9 +1,11 @@
 import { dirname } from 'node:path';
 import { claimData, dataDirOf, dataHomeAt, listRecordedPlaces } from '../../storage/data-folder/index.ts';
 import { ServicePlaceRecord } from '../../storage/database/place-record/index.ts';
+import { DevelopmentPostgres } from '../development-postgres.ts';
 import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import { requireProject } from '../project.ts';
-import { databaseOwnerVariablesOf, unlistedVariablesOf } from './db-settings.ts';
+import { servicesOnDevelopmentPostgres } from './db-engines.ts';
+import { databaseOwnerVariablesOf, serviceSpecsOf, unlistedVariablesOf } from './db-settings.ts';
 
 /**
  * `holdfast db accept`: lets services go on in the databases that they would now open, even empty ones. A
@@ -13,8 +15,9 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
   const { args, options, configFile, dataFolder, environment, out } = invocation;
   const [, ...named] = args;
   const hasConfig = configFile !== undefined || options.config !== undefined;
-  const listed = hasConfig
-    ? await databaseOwnerVariablesOf(await requireProject(invocation), environment)
+  const project = hasConfig ? await requireProject(invocation) : undefined;
+  const listed = project
+    ? await databaseOwnerVariablesOf(project, environment)
     : new Map<string, NodeJS.ProcessEnv>();
 
   const home = configFile === undefined ? invocation.folder : dirname(configFile);
@@ -37,7 +40,17 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
   }
 
   process.once('exit', claimData(dataFolder, { command: 'db', dataDir }));
-  const lines = (named.length > 0 ? named : known).flatMap((name) => {
+  const names = named.length > 0 ? named : known;
+
+  await using development = new DevelopmentPostgres(dataFolder, 'db');
+  if (project !== undefined) {
+    const specs = [...(await serviceSpecsOf(project)).values()];
+    const withData = specs.filter(({ service }) => names.includes(service) && recordOf(service)?.isKnown);
+    for (const name of await servicesOnDevelopmentPostgres(withData, project, environment))
+      listed.set(name, { ...listed.get(name), ...(await development.variablesOf(name)) });
+  }
+
+  const lines = names.flatMap((name) => {
     const place = recordOf(name)?.accept();
     return place === undefined ? [] : `${name} will use ${place}. No data was copied or deleted.`;
   });

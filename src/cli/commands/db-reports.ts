@@ -19,6 +19,7 @@ export async function collectDatabaseReports(
   command: string,
   project: LoadedProject,
   environment: NodeJS.ProcessEnv,
+  overrides?: ReadonlyMap<ProcessSpec, NodeJS.ProcessEnv>,
 ): Promise<ReadonlyMap<ProcessSpec, DatabaseReport>> {
   const reports = new Map(specs.map((spec): [ProcessSpec, DatabaseReport] => [spec, { kind: 'none' }]));
   const programs = specs.filter(({ program }) => program?.command === undefined);
@@ -32,6 +33,7 @@ export async function collectDatabaseReports(
     ...{ PORT: '0', HOST: loopback, HOLDFAST_REGISTRY: 'none', HOLDFAST_DATA: scratch, DATA_DIR: scratch },
     HOLDFAST_INSTANCE: spec.instance,
     ...databaseVariablesOf(spec, project, environment),
+    ...overrides?.get(spec),
     HOLDFAST_DATABASE_COMMAND: command,
   });
 

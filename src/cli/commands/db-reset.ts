@@ -4,6 +4,7 @@ import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { claimData, dataDirOf, isSqliteFileInUse } from '../../storage/data-folder/index.ts';
 import { databasePlace } from '../../storage/database/index.ts';
 import { ServicePlaceRecord } from '../../storage/database/place-record/index.ts';
+import { DevelopmentPostgres, hasDevelopmentDatabase } from '../development-postgres.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 import type { LoadedProject } from '../project.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
@@ -11,8 +12,8 @@ import { displayPath } from '../workspace.ts';
 import { databaseVariablesOf, placeVariablesOf } from './db-settings.ts';
 
 /**
- * `holdfast db reset`: moves the services' SQLite files aside, so that their migrations run again. Under a
- * running `up`, it stops those services meanwhile.
+ * `holdfast db reset`: moves the services' SQLite files aside, or drops their databases in the private server
+ * of `up`, so that their migrations run again. Under a running `up`, it stops those services meanwhile.
  */
 export async function resetDatabases(
   chosen: readonly ProcessSpec[],
@@ -22,7 +23,10 @@ export async function resetDatabases(
 ): Promise<number> {
   const { dataFolder, configFile } = project;
   const files = filesToReset(chosen, all, project, environment);
-  if (files.size === 0) {
+  const dropped = chosen
+    .map(({ service }) => service)
+    .filter((name) => hasDevelopmentDatabase(dataFolder, name));
+  if (files.size === 0 && dropped.length === 0) {
     out.line('There is no database to reset.');
     return exitCodes.fine;
   }
@@ -33,7 +37,7 @@ export async function resetDatabases(
   process.once('exit', claimData(dataFolder, { command: up ? 'db' : 'db reset', dataDir }));
 
   const running = up?.list.processes.filter(
-    ({ service, state }) => files.has(service) && state !== 'stopped',
+    ({ service, state }) => (files.has(service) || dropped.includes(service)) && state !== 'stopped',
   );
   const names = running?.map(({ instance }) => instance) ?? [];
   const act = async (action: 'stop' | 'start'): Promise<string[]> => {
@@ -52,7 +56,14 @@ export async function resetDatabases(
         DATABASE_FILE: files.get(spec.service),
       })?.accept();
     }
-    out.line(`Reset ${[...files.keys()].join(', ')}. The old files are in ${displayPath(aside, folder)}.`);
+    if (files.size > 0)
+      out.line(
+        `Reset ${[...files.keys()].join(', ')}. The old files are in ${displayPath(aside, folder)}.`,
+      );
+
+    await using development = new DevelopmentPostgres(dataFolder, 'db');
+    for (const service of dropped) await development.drop(service);
+    if (dropped.length > 0) out.line(`Reset ${dropped.join(', ')} in the private PostgreSQL server.`);
   } finally {
     problems.push(...(await act('start')));
     err.lines(problems);
@@ -80,7 +91,9 @@ function filesToReset(
   for (const spec of chosen) {
     const file = fileOf(spec);
     if (file === undefined)
-      throw commandError(`${spec.service} uses PostgreSQL, and db reset is only for local SQLite files.`);
+      throw commandError(
+        `${spec.service} uses PostgreSQL, and db reset is only for the local databases of holdfast up.`,
+      );
 
     const other = all.find((each) => !chosen.includes(each) && fileOf(each) === file);
     if (other !== undefined) throw commandError(`${other.service} uses ${file} too: name both services.`);

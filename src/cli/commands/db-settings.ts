@@ -57,7 +57,7 @@ export function unlistedVariablesOf(
  * settings of a deployment, whereas `serve` and `run` follow them.
  */
 export function placeVariablesOf(
-  spec: ProcessSpec,
+  spec: Pick<ProcessSpec, 'service' | 'env' | 'deploy'>,
   { topology, configFile, dataFolder }: LoadedProject,
   environment: NodeJS.ProcessEnv,
   owner = spec.service,

@@ -22,6 +22,7 @@ import {
 } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { displayPath } from '../workspace.ts';
+import { declaresPostgres } from './db-engines.ts';
 import { collectDatabaseReports } from './db-reports.ts';
 import { withPlaceholderPorts } from './db-settings.ts';
 
@@ -160,12 +161,19 @@ async function onSqlite(
   const candidates = specs.filter(({ instance }) => doubtful.includes(instance));
 
   const services: string[] = [];
+  const withoutUrl: string[] = [];
   for (const [spec, report] of await collectDatabaseReports(candidates, 'declared', project, environment)) {
-    if (report.kind === 'declared') services.push(spec.service);
+    if (declaresPostgres(report)) withoutUrl.push(spec.service);
+    else if (report.kind === 'declared') services.push(spec.service);
     if (report.kind === 'failed')
       err.line(`Cannot determine whether ${spec.service} uses SQLite, so check that: ${report.error}`);
   }
-  return services;
+  if (withoutUrl.length === 0) return services;
+
+  throw commandError(
+    `${withoutUrl.join(', ')}: engine: 'postgresql' needs a DATABASE_URL, and the config gives none. ` +
+      "Add env: { DATABASE_URL: '{postgres}' } to the service in the config.",
+  );
 }
 
 function refuseToDropTls(place: string, files: ReadonlyMap<string, string>): void {

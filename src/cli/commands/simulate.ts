@@ -152,9 +152,13 @@ async function simulate(
   interrupted: AbortSignal,
 ): Promise<SuiteResult> {
   const name = subjectOf(task, args[0]);
-  const database = task.postgres || task.configFile === undefined ? 'PostgreSQL' : 'SQLite';
   const rollout = options.from === undefined ? '' : `a rollout from ${options.from} with `;
-  if (!options.json) out.line(`Simulating ${rollout}${name} on ${database}.`);
+  const announce = (database: string): void => {
+    if (!options.json) out.line(`Simulating ${rollout}${name} on ${database}.`);
+  };
+  // Otherwise only the start tells whether a service needs PostgreSQL.
+  const isOnPostgres = Boolean(task.postgres) || task.configFile === undefined;
+  if (isOnPostgres) announce('PostgreSQL');
 
   const tally = new SeedResultTally();
   const progress = new ProgressBar(err);
@@ -172,6 +176,9 @@ async function simulate(
     tally,
     stopped: AbortSignal.any([interrupted, overdue]),
     isTerminal: newsOutput.terminal,
+    onReady({ needsPostgres }) {
+      if (!isOnPostgres) announce(needsPostgres ? 'PostgreSQL' : 'SQLite');
+    },
     onProgress,
     onNews: (line) => newsOutput.exact(line),
   }).run();

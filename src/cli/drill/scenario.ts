@@ -27,6 +27,7 @@ import {
   type Simulated,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
+import { DevelopmentPostgres, hasDevelopmentDatabase } from '../development-postgres.ts';
 import { processSpecsByService } from '../service-specs.ts';
 import { limits } from './limits.ts';
 
@@ -165,6 +166,9 @@ async function findDatabases(
   const databases = new Map<string, DatabasePlace>();
   for (const spec of (await processSpecsByService(topology.processes, dataFolder)).values()) {
     const env = { ...process.env, ...spec.env, ...dataVariables(spec, dataFolder) };
+    if (!env.DATABASE_URL && hasDevelopmentDatabase(dataFolder, spec.service))
+      Object.assign(env, await new DevelopmentPostgres(dataFolder, 'db').variablesOf(spec.service));
+
     const place = databasePlace(spec.service, env);
     if ('url' in place || existsSync(place.file)) databases.set(spec.service, place);
   }

@@ -67,8 +67,14 @@ function activityReporter(): (activity: string, trials: number) => void {
 async function obey(simulation: Simulation, warning: string | undefined): Promise<void> {
   for (const name of task.unsimulated ?? []) simulation.unsimulated.names.add(name);
 
-  const { usualSeeds, shardsMax } = simulation;
-  const readiness = { warning, usualSeeds, shardsMax, memoryBytes: process.memoryUsage.rss() };
+  const { usualSeeds, shardsMax, needsPostgres } = simulation;
+  const readiness = {
+    warning,
+    usualSeeds,
+    shardsMax,
+    needsPostgres,
+    memoryBytes: process.memoryUsage.rss(),
+  };
   for (let order = await exchange({ type: 'ready', ...readiness }); order !== null;) {
     if (typeof order === 'number') {
       order = await exchange({ type: 'passed', result: await simulation.seed(order, stopping.signal) });

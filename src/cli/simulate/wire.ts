@@ -65,6 +65,7 @@ export interface SimulationWorkerReadiness {
   readonly warning?: string | undefined;
   readonly usualSeeds: number;
   readonly shardsMax: number;
+  readonly needsPostgres: boolean;
   readonly memoryBytes: number;
 }
 

@@ -41,6 +41,8 @@ interface PoolOptions {
   readonly stopped: AbortSignal;
   /** Whether `onNews` prints to a terminal. */
   readonly isTerminal: boolean;
+  /** Called when a worker has started the system. */
+  onReady(readiness: SimulationWorkerReadiness): void;
   onProgress(seedCount: number): void;
   onNews(line: string): void;
 }
@@ -188,7 +190,10 @@ export class SimulationWorkerPool {
       if (isConnectionMessage(report)) return;
       if (report.type === 'finding' || report.type === 'activity') return this.#noteNews(order, report);
       if (report.type === 'ready' && report.warning !== undefined) tally.notes.add(report.warning);
-      if (report.type === 'ready' && !this.#isPlanned) this.#plan(report);
+      if (report.type === 'ready' && !this.#isPlanned) {
+        this.#options.onReady(report);
+        this.#plan(report);
+      }
       if (report.type === 'explored' && report.exploration && isExploreOrder(order))
         this.#noteExploration(order, report.exploration);
       if (report.type === 'passed') {

@@ -3,6 +3,7 @@ import { isClusterKey } from '../../foundation/cluster-key/index.ts';
 import { planDatabaseProcesses } from '../../operations/engines/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { claimData } from '../../storage/data-folder/index.ts';
+import { DevelopmentPostgres } from '../development-postgres.ts';
 import { commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { formatProcessTable } from '../terminal/process-table.ts';
@@ -80,7 +81,8 @@ export async function runTopology(options: UpCommandOptions): Promise<number> {
       ...options,
       environment: { ...environment, ...variables, HOLDFAST_DATA_FOLDER: dataFolder },
     };
-    const development = await prepareDevelopmentMode(options, specs);
+    await using postgres = new DevelopmentPostgres(dataFolder, 'up');
+    const development = await prepareDevelopmentMode(options, specs, postgres);
     return await new TopologyRun(secured, controlKey, record, development).run();
   } finally {
     releaseData?.();

@@ -2,6 +2,7 @@ export { Credentials, type CredentialsOptions } from './credentials.ts';
 export { Gateways, type IdentityContext } from './gateways.ts';
 export { type TokenContent, TokenIssuer } from './issuer.ts';
 export { KeySource } from './key-source.ts';
+export { keyTableMigrations } from './key-table.ts';
 export {
   createSigningKey,
   deriveSigningKey,

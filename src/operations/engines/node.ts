@@ -1,4 +1,4 @@
-import type { DatabaseOsAccount } from './account.ts';
+import type { DatabaseOsAccount } from '../../storage/private-servers/index.ts';
 import type { DatabaseNodeKind } from './layout.ts';
 import type { DatabaseExecutablePaths } from './programs.ts';
 

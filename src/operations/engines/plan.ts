@@ -1,7 +1,7 @@
 import { chmodSync } from 'node:fs';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import { chooseDatabaseOsAccount } from '../../storage/private-servers/index.ts';
 import { type EngineName, engineNames, type ProcessSpec, usesEngine } from '../topology/index.ts';
-import { chooseDatabaseOsAccount } from './account.ts';
 import { beginPostgresBootstrap } from './bootstrap.ts';
 import {
   type DatabaseNodeKind,

@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import { findProgram } from '../../storage/private-servers/index.ts';
 import type { EngineName } from '../topology/index.ts';
 
 /**
@@ -45,18 +46,6 @@ export function findDatabaseExecutables(
     throw new HoldfastError('failed_precondition', text);
   }
   return { postgresFolder: initdb && dirname(realpathSync(initdb)), patroni, etcd, redis };
-}
-
-export function findProgram(name: string, path: string): string | undefined {
-  const folders = path.split(delimiter).flatMap((folder) => (folder === '' ? [] : resolve(folder)));
-  // Debian, Red Hat and Homebrew keep PostgreSQL's server programs out of PATH.
-  const packaged = globSync([
-    '/usr/lib/postgresql/*/bin',
-    '/usr/pgsql-*/bin',
-    '/opt/homebrew/opt/postgresql@*/bin',
-  ]);
-  packaged.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }));
-  return [...folders, ...packaged].map((folder) => join(folder, name)).find((file) => existsSync(file));
 }
 
 function lacksEtcdClient(patroni: string): boolean {

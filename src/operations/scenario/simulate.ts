@@ -1,6 +1,8 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { missingUrlChannelName } from '../../application/service/index.ts';
 import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
 import {
   AcceptEntrySchema,
@@ -141,12 +143,16 @@ export async function withSimulation<Result>(
   let simulation: Simulation | undefined;
   try {
     const dataFolder = join(folder, 'run');
-    const plan = await (olderConfig === undefined
-      ? planSimulation(options, dataFolder)
-      : rolloutPlanOf(options, dataFolder, olderConfig));
-    simulation = new Simulation(plan, options as Partial<Scenario>, { postgres, reportFolder, replay });
-    await simulation.open(startSignal);
-    await use(simulation);
+    const open = async (needsPostgres: boolean): Promise<Simulation> => {
+      const plan = await (olderConfig === undefined
+        ? planSimulation({ ...options, needsPostgres }, dataFolder)
+        : rolloutPlanOf({ ...options, needsPostgres }, dataFolder, olderConfig));
+      await simulation?.close();
+      simulation = new Simulation(plan, options as Partial<Scenario>, { postgres, reportFolder, replay });
+      await simulation.open(startSignal);
+      return simulation;
+    };
+    await use(await openWithPostgresIfNeeded(open));
   } catch (error) {
     simulation?.annotate(error);
     throw error;
@@ -154,6 +160,26 @@ export async function withSimulation<Result>(
     virtualized[Symbol.dispose]();
     rmSync(folder, { recursive: true, force: true });
     await simulation?.close();
+  }
+}
+
+/** Only a service's code knows its engine. So the first start is repeated if a service asks for a URL. */
+async function openWithPostgresIfNeeded(
+  open: (needsPostgres: boolean) => Promise<Simulation>,
+): Promise<Simulation> {
+  let isUrlMissing = false;
+  const onMissingUrl = (): void => {
+    isUrlMissing = true;
+  };
+
+  subscribe(missingUrlChannelName, onMissingUrl);
+  try {
+    return await open(false);
+  } catch (error) {
+    if (!isUrlMissing) throw error;
+    return await open(true);
+  } finally {
+    unsubscribe(missingUrlChannelName, onMissingUrl);
   }
 }
 

@@ -1,3 +1,4 @@
+export { coordinationMigrationOwner, coordinationMigrations } from './coordination-tables.ts';
 export { fastifyPluginOf } from './fastify-plugin.ts';
 export { EmbeddedRequestListener } from './listener.ts';
 export { MultiServiceProcess } from './process.ts';

@@ -36,6 +36,9 @@ export const isInDataFolder = ({ dataFolder, dataDir = dataFolder }: DataHome): 
 /** The file in the data folder that has the time of the last backup, for services and monitoring. */
 export const lastBackupFileName = 'last-backup';
 
+/** The folder, beside the data, into which `db copy` moves the SQLite files. Backups leave it out. */
+export const copiedFolderName = '.copied';
+
 /** What the commands keep in the data folder. */
 export const dataFolderEntries: readonly string[] = [
   'data',
@@ -44,6 +47,7 @@ export const dataFolderEntries: readonly string[] = [
   'last-places',
   'logs',
   'places',
+  'postgres',
   'reset',
   'cluster.key',
   'up.json',

@@ -7,6 +7,7 @@ export {
   restoreMarkerPathOf,
 } from './claims.ts';
 export {
+  copiedFolderName,
   type DataHome,
   dataDirOf,
   dataFolderEntries,

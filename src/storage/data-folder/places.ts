@@ -26,6 +26,10 @@ interface RecordedDatabase {
 export type RecordedPlace = (RecordedFile | RecordedDatabase) & {
   /** The operator has chosen this database, and the service has not opened it yet. So it may be empty. */
   readonly isAccepted?: boolean | undefined;
+  /** The service has left this place for the private server of `up`, which is not recorded. */
+  readonly isLeft?: boolean | undefined;
+  /** `db copy` has copied this file here, and has not yet moved it aside. */
+  readonly copiedFrom?: string | undefined;
 };
 
 const rootOf = ({ dataFolder, dataDir }: DataHome): string => dataDir ?? dataFolder;

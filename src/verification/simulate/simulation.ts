@@ -100,6 +100,11 @@ export class Simulation {
     return Math.max(1, writingOperationsOf(this.#source).length);
   }
 
+  /** Whether the services are on PostgreSQL because one of them has asked for it. */
+  get needsPostgres(): boolean {
+    return this.#plan.needsPostgres === true;
+  }
+
   get #hasOnlyPrograms(): boolean {
     return this.#plan.programs.every(({ standalone }) => standalone !== undefined);
   }

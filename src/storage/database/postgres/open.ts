@@ -18,7 +18,7 @@ import { schemaFromUrl, schemaParameterOf } from './url.ts';
 export interface PostgresOptions
   extends PostgresHostGroupOptions,
     ServiceTableFilter,
-    Pick<PlacementOptions, 'host' | 'refusalIfNew'> {
+    Pick<PlacementOptions, 'host' | 'refusalIfNew' | 'isCopy'> {
   readonly connections?: ProcessConnections | undefined;
   readonly serviceMigrations?: Migrations | undefined;
 }
@@ -121,7 +121,7 @@ function placementOptionsOf(
   options: PostgresOptions,
   warn: WarnOnce,
 ): PlacementOptions | undefined {
-  const { host, service, hasNoMigrations, connections, serviceMigrations, refusalIfNew } = options;
+  const { host, service, hasNoMigrations, connections, serviceMigrations, refusalIfNew, isCopy } = options;
   if (service === undefined) return undefined;
 
   return {
@@ -130,6 +130,7 @@ function placementOptionsOf(
     hasNoMigrations,
     migrations: serviceMigrations,
     refusalIfNew,
+    isCopy,
     namesSchema: schemaParameterOf(url) !== undefined,
     prefersOwnSchema: connections?.urlWithSchemas === url,
     warn,

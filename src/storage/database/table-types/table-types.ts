@@ -83,7 +83,7 @@ async function readColumns(
     if (fallback !== undefined) return introspectPostgresColumns(owner, definition, host, fallback);
     const text =
       `The types come from running the migrations on SQLite: ${describeError(error)}\n` +
-      'If they are written for PostgreSQL, add --postgres <url>.';
+      "If they are for PostgreSQL, give the database engine: 'postgresql', or add --postgres <url>.";
     throw new HoldfastError('failed_precondition', text);
   }
 }

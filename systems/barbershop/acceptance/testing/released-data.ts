@@ -11,7 +11,7 @@ import { ServedShop } from '../../testing/served-shop.ts';
 const fixture = `${import.meta.dirname}/../../testdata/0.4.0`;
 
 /** `restore` loads the unpacked fixture into a database server, and returns its URL. */
-export async function expectReleasedDataToCarryOn(engine, restore = undefined) {
+export async function expectReleasedDataToCarryOn(engine, restore = undefined, move = undefined) {
   const released = JSON.parse(readFileSync(`${fixture}/responses-${engine}.json`, 'utf8'));
   const { now } = Date;
   let offsetMs = released.writtenAtMs + 60_000 - now();
@@ -21,6 +21,7 @@ export async function expectReleasedDataToCarryOn(engine, restore = undefined) {
   await using shop = new ServedShop();
   await extract({ file: `${fixture}/data-${engine}.tgz`, cwd: shop.folder, preserveOwner: false });
   const env = { ...inProcessShopEnv, DATABASE_URL: await restore?.(shop.folder) };
+  if (move !== undefined) env.DATABASE_URL = await move(shop, env);
   await using served = await serve({ systems: [barbershop] }, { dataFolder: shop.folder, env });
   await using server = createServer(served.listener).listen(0, '127.0.0.1');
   await once(server, 'listening');

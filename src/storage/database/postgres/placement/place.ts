@@ -9,6 +9,7 @@ import { tablesLeftBy, tablesNamedBy } from '../../named-tables.ts';
 import { quoteIdentifier } from '../../sql-text.ts';
 import { migrationLock } from '../transaction.ts';
 import { tableLabel } from './catalog-objects.ts';
+import { checkCopyState } from './copy-state.ts';
 import { type FoundPlace, locateService, type PlacementRequest } from './locate.ts';
 import { createOwnSchema } from './own-schema.ts';
 import {
@@ -35,6 +36,8 @@ export interface PlacementOptions
   readonly prefersOwnSchema: boolean;
   /** Thrown if no schema of the database has anything of the service. */
   readonly refusalIfNew?: HoldfastError | undefined;
+  /** Whether `db copy` opens the database. */
+  readonly isCopy?: boolean | undefined;
 }
 
 export interface ServicePlace {
@@ -79,6 +82,8 @@ export async function placeService(
 
   const schemas = await surveySchemas(read);
   const found = await locateService(read, schemas, request);
+  if (found !== undefined) await checkCopyState(read, found.schema, request);
+
   // A service usually has its tables where it was found, which saves a query of each other schema.
   const candidates = found === undefined ? schemas : [found.schema, ...schemas];
   const isNew = options.refusalIfNew !== undefined && !(await hasTablesInAny(read, candidates, request));

@@ -1,0 +1,222 @@
+import { execSync } from 'node:child_process';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import pg from 'pg';
+import { expect, it, onTestFinished } from 'vitest';
+import { freePort } from '../../foundation/ports/index.ts';
+import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
+import { UsersProject } from '../serve/testing/users-project.ts';
+import { TestFolder } from '../testing/harness.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const refuses = (pattern) => ({ code: 1, text: expect.stringMatching(pattern) });
+
+async function postgres() {
+  const { env, remove } = await newPostgres();
+  onTestFinished(remove);
+  return env;
+}
+
+/** The shop of `holdfast init`, with a job. While HOLD is set, work on an order with that id never ends. */
+function templateShop() {
+  const folder = new TestFolder();
+  onTestFinished(() => folder.close());
+  cpSync(join(root, 'templates'), folder.path, { recursive: true });
+  folder.write('package.json', { type: 'module' });
+  folder.linkPackages('holdfast', 'zod');
+
+  const hold = `const hold = (step, id) => process.env.HOLD && id === step
+    ? new Promise(() => console.log('holding', step)) : undefined;\n`;
+  const edit = (name, ...replacements) => {
+    let text = readFileSync(join(folder.path, name), 'utf8');
+    for (const [before, after] of replacements) {
+      expect(text).toContain(before);
+      text = text.replace(before, after);
+    }
+    folder.write(name, hold + text);
+  };
+  edit('app/checkout.ts', [
+    '=> payments.charge(input)',
+    "=> payments.charge(input).then(async (receipt) => (await hold('saga', input.id), receipt))",
+  ]);
+  edit(
+    'app/mail.ts',
+    ['import { implement,', 'import { defineJob, implement,'],
+    ['const migrations', "const Thank = defineJob('thank', Order);\nconst migrations"],
+    ['{ Mail,', '{ Mail, Order,'],
+    ["(email, number)',", "(email, number)', 'CREATE TABLE thanks (id TEXT)',"],
+    [
+      "handle: ({ payload }, { tx }) => tx.insertInto('mails').values(payload).execute(),",
+      `async handle({ payload }, { tx }) {
+        await hold('event', payload.id);
+        await tx.insertInto('mails').values(payload).execute();
+        await tx.enqueue(Thank, payload);
+      },`,
+    ],
+    [
+      '  handlers: {',
+      `jobs: { thank: { on: Thank, async handle({ payload: { id } }, { tx }) {
+        await hold('job', id);
+        await tx.insertInto('thanks').values({ id }).execute();
+      } } },
+      handlers: {`,
+    ],
+  );
+  return folder;
+}
+
+it('carries on a saga, a job and an event of the killed template shop, each with one effect', async () => {
+  const shop = templateShop();
+  const port = String(await freePort());
+  const serve = async (env) => {
+    const served = shop.start(['serve'], { HOST: '127.0.0.1', PORT: port, ...env });
+    await served.sees(/listening/);
+    return served;
+  };
+  const order = async (id) => {
+    const body = JSON.stringify({ id, email: 'ada@example.com', cents: 250 });
+    return (await fetch(`http://127.0.0.1:${port}/orders`, { method: 'POST', body })).json();
+  };
+
+  const before = await serve({ HOLD: 'on' });
+  const receipt = await order('done');
+  for (const step of ['job', 'event', 'saga']) {
+    order(step).catch(() => {});
+    await before.sees(new RegExp(`holding ${step}`));
+  }
+  await before.kill();
+
+  const env = await postgres();
+  expect((await shop.start(['serve'], { PORT: port, ...env }).result()).code).toBe(1);
+  const copy = await shop.start(['db', 'copy'], env).result();
+  expect(copy).toMatchObject({
+    code: 0,
+    err: '',
+    out: expect.stringMatching(/100 %.*payments +charges +4\n/s),
+  });
+
+  await serve(env);
+  expect(await order('done')).toEqual(receipt);
+  expect(await order('new')).toEqual({ payment: 5 });
+  for (const table of ['payments.charges', 'orders.orders', 'mail.mails', 'mail.thanks']) {
+    const ids = async () =>
+      (await askPostgres(`SELECT id FROM ${table} ORDER BY id`, env.DATABASE_URL)).map(({ id }) => id);
+    await expect.poll(ids).toEqual(['done', 'event', 'job', 'new', 'saga']);
+  }
+});
+
+async function usersAfterAdding(project, env, name) {
+  const running = await project.launch('serve', env);
+  expect(running.isReady, running.output()).toBe(true);
+  await running.add('staff', name);
+  const users = await running.list('staff');
+  await running.stop();
+  return users;
+}
+
+it('leaves the services on SQLite when it is killed, and can be repeated', async () => {
+  const project = new UsersProject();
+  const env = await postgres();
+  await usersAfterAdding(project, {}, 'ada');
+  const inForum = (sql) => {
+    using forum = new DatabaseSync(join(project.data, 'data/forum/forum.sqlite'));
+    forum.exec(sql);
+  };
+
+  inForum("INSERT INTO users VALUES (x'00')");
+  expect(await project.command('db copy', env)).toEqual(
+    refuses(/forum: .*users\.name.*rowid = 1.*still in SQLite/s),
+  );
+  inForum('DELETE FROM users');
+
+  // The copy of the second service waits for this lock, after the first service has been copied.
+  const blocker = new pg.Client(env.DATABASE_URL);
+  await blocker.connect();
+  await blocker.query('BEGIN; LOCK forum.users');
+  const copy = project.start(['db', 'copy'], env);
+  const waiting = "SELECT FROM pg_locks WHERE NOT granted AND relation = 'forum.users'::regclass";
+  await expect.poll(async () => (await blocker.query(waiting)).rowCount).toBe(1);
+  await copy.kill();
+  await blocker.end();
+
+  expect(await project.command('serve --data elsewhere', env)).toEqual(refuses(/unfinished copy of staff/));
+  expect(await usersAfterAdding(project, {}, 'bob')).toEqual(['ada', 'bob']);
+  expect((await project.command('db copy', env)).code).toBe(0);
+  expect(await usersAfterAdding(project, env, 'cy')).toEqual(['ada', 'bob', 'cy']);
+});
+
+it.each([{}, { DATA_DIR: 'volume' }])(
+  'keeps the files out of backups, and leads back, with %o',
+  async (local) => {
+    const project = new UsersProject();
+    const env = { ...local, ...(await postgres()) };
+    const folder = local.DATA_DIR ? join(project.path, 'volume') : join(project.data, 'data/staff');
+    await usersAfterAdding(project, local, 'ada');
+    await project.command('backup before.tgz', local);
+    cpSync(join(folder, 'staff.sqlite'), join(project.path, 'stale'));
+
+    expect(await project.command('db copy', local)).toEqual(refuses(/Set DATABASE_URL/));
+    const { text } = await project.command('db copy', env);
+    expect(existsSync(join(folder, 'staff.sqlite'))).toBe(false);
+    expect(await project.command('db copy', env)).toEqual(
+      refuses(/staff, forum moved to PostgreSQL already/),
+    );
+    expect(await project.command('backup before.tgz --yes', env)).toEqual(
+      refuses(/a backup of other data/),
+    );
+    for (const _ of [1, 2]) {
+      const backup = await project.command('backup after.tgz --yes', env);
+      expect(backup).toEqual({ code: 0, text: expect.stringMatching(/^after.tgz holds none of.*pg_dump/) });
+    }
+    expect(execSync('tar tzf after.tgz', { cwd: project.path, encoding: 'utf8' })).not.toContain('sqlite');
+
+    cpSync(join(project.path, 'stale'), join(folder, 'staff.sqlite'));
+    const other = { ...local, ...(await postgres()) };
+    expect(await project.command('db copy', other)).toEqual(
+      refuses(/staff has its data in the PostgreSQL/),
+    );
+    rmSync(join(folder, 'staff.sqlite'));
+
+    for (const [, line] of text.matchAll(/^ {2}(mv .*)$/gm)) execSync(line);
+    await project.command(/^ {2}npx holdfast (.*)$/m.exec(text)[1], local);
+    expect(await usersAfterAdding(project, local, 'bob')).toEqual(['ada', 'bob']);
+    expect(await project.command('db copy', env)).toEqual(refuses(/has changed since/));
+  },
+);
+
+it('runs the commands of the guide as written', async () => {
+  const guide = readFileSync(join(root, 'docs/guides/database.md'), 'utf8');
+  const parent = new TestFolder();
+  const folder = new TestFolder();
+  onTestFinished(() => folder.close().then(() => parent.close()));
+  folder.linkPackages('holdfast', 'zod');
+  folder.write('package.json', { type: 'module' });
+  const freePorts = 'registry: { port: 0 }, gateway: { port: 0 }, collector: false, console: false,';
+  for (const [, name, code] of guide.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs))
+    folder.write(name, code.replace('defineConfig({', `$& ${freePorts}`));
+  const withdraw = async () => {
+    const url = `http://127.0.0.1:${(await folder.row('gateway')).port}/accounts/ada/withdraw`;
+    return (await fetch(url, { method: 'POST' })).json();
+  };
+
+  await folder.up();
+  expect(await withdraw()).toEqual({ balance: 70 });
+
+  const urls = { rehearsal: (await postgres()).DATABASE_URL, shop: (await postgres()).DATABASE_URL };
+  const commands = [
+    ...guide
+      .slice(guide.indexOf('## Moving'))
+      .matchAll(/^(?:DATABASE_URL=\S+\/(\w+) )?npx holdfast (.*)$/gm),
+  ];
+  expect(commands).toHaveLength(6);
+  for (const [, database, line] of commands) {
+    const args = line.replaceAll('../', `${parent.path}/`).split(' ');
+    const env = database ? { DATABASE_URL: urls[database] } : {};
+    if (line === 'up') await folder.up([], env);
+    else expect(await folder.start(args, env).result(), line).toMatchObject({ code: 0 });
+  }
+
+  expect(await withdraw()).toEqual({ balance: 40 });
+  expect(await askPostgres('SELECT balance FROM bank.accounts', urls.rehearsal)).toEqual([{ balance: 70 }]);
+});

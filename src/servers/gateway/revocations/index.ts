@@ -1,0 +1,1 @@
+export { revocationMigrations } from './own-database.ts';

@@ -1,0 +1,142 @@
+import { sql } from 'kysely';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Database } from '../database.ts';
+import { type MigrationHistory, recordMigrations } from '../migrations/history.ts';
+import { type AnyTables, type Migrations, matchesChecksum, migrationStepsOf } from '../migrations/list.ts';
+import { migrationPlanOf } from '../migrations/plan.ts';
+import { openDatabase } from '../open.ts';
+import { copyHistoryOf, copyVersions } from '../postgres/placement/copy-state.ts';
+import { ProcessConnections } from '../process-connections.ts';
+import type { DatabaseClockAndRandom } from '../retry.ts';
+import { limits } from './limits.ts';
+
+/** What a service's own process, which alone knows its migrations, is told about its SQLite file. */
+export interface SourceOutline {
+  readonly history: MigrationHistory;
+  readonly tables: readonly string[];
+}
+
+interface TargetPlace {
+  readonly url: string;
+  readonly service: string;
+  readonly host: DatabaseClockAndRandom;
+}
+
+const begun = ["SELECT 'begun'"];
+
+/** The checksum of the second migration stores the fingerprint of the source. */
+const finishedFrom = (fingerprint: string): Migrations => [...begun, `SELECT '${fingerprint}'`];
+
+const refusal = (text: string): HoldfastError => new HoldfastError('failed_precondition', text);
+
+/**
+ * Marks the copy of a service as begun, and creates its tables as SQLite has them. The service gets a schema
+ * of its own, as under `holdfast serve`. A finished copy is left as it is.
+ */
+export async function prepareCopyTarget(
+  { url, service, host }: TargetPlace,
+  migrations: Migrations,
+  source: SourceOutline,
+): Promise<void> {
+  const applied = migrationsAppliedTo(source.history, service, migrations);
+  const connections = new ProcessConnections(url);
+  const options = { host, service, serviceMigrations: applied, connections, isCopy: true };
+  await using database = await openDatabase({ url }, options);
+
+  const state = await database.schemaVersion(copyHistoryOf(service));
+  if (state === copyVersions.finished) return;
+  if (state !== copyVersions.begun) await refuseExistingTables(database, source.tables);
+
+  await database.migrate(copyHistoryOf(service), begun);
+  await database.migrate(service, applied);
+}
+
+/** Pending migrations may change rows, so they must run after the copy. */
+function migrationsAppliedTo(
+  history: MigrationHistory,
+  service: string,
+  migrations: Migrations,
+): Migrations {
+  const steps = migrationStepsOf(service, migrations);
+  const { version, applied, names = [] } = history;
+
+  const hasCommonStep = applied.some(({ checksum }) =>
+    steps.some((step) => matchesChecksum(step, checksum)),
+  );
+  const hasSameNames = steps
+    .slice(0, version)
+    .every(({ origin }, at) => !origin || origin.name === names[at]);
+  const isInPlace = version <= steps.length && hasSameNames;
+  // A list that was written anew for PostgreSQL, as by Prisma or Drizzle, has no version in common with it.
+  if (applied.length > 0 && !hasCommonStep) return isInPlace ? migrations.slice(0, version) : migrations;
+
+  const pendingCount = migrationPlanOf(history, steps).steps.length - version;
+  if (pendingCount >= 0) return migrations.slice(0, steps.length - pendingCount);
+  throw refusal(
+    `SQLite has version ${version}, and this program knows ${steps.length}. Use the newer one.`,
+  );
+}
+
+/** A copy replaces the rows of its tables, so those must not be another service's or another program's. */
+async function refuseExistingTables(
+  database: Database<AnyTables>,
+  tables: readonly string[],
+): Promise<void> {
+  const own = tables.filter((name) => !name.startsWith('holdfast_'));
+  const { rows } = await sql<{ name: string }>`SELECT name FROM unnest(${own}::text[]) name
+    WHERE coalesce(to_regclass(quote_ident(name)), to_regclass(quote_ident(lower(name)))) IN
+      (SELECT oid FROM pg_class WHERE relnamespace <> 'pg_catalog'::regnamespace)`.execute(database);
+  if (rows.length === 0) return;
+
+  const names = rows.map(({ name }) => name).join(', ');
+  throw refusal(`PostgreSQL has ${names} already, of another service or program. Name an empty database.`);
+}
+
+/** A service's part of the PostgreSQL database, after `prepareCopyTarget`. */
+export class CopyTarget {
+  readonly database: Database<AnyTables>;
+  readonly #history: string;
+
+  static async open({ url, service, host }: TargetPlace): Promise<CopyTarget> {
+    const { statementTimeoutMs } = limits;
+    const options = { host, service, statementTimeoutMs, slowQueryMs: statementTimeoutMs, isCopy: true };
+    return new CopyTarget(await openDatabase({ url }, options), copyHistoryOf(service));
+  }
+
+  private constructor(database: Database<AnyTables>, history: string) {
+    this.database = database;
+    this.#history = history;
+  }
+
+  /** Records migrations as applied, without running them. */
+  adoptHistory(owner: string, { version, applied }: MigrationHistory): Promise<void> {
+    const steps = applied.map((each) => ({ ...each, up: [], breaking: each.breaking !== 0 }));
+    return this.database.exclusively((tx) => recordMigrations(tx, 'postgresql', owner, steps, { version }));
+  }
+
+  async isFinished(): Promise<boolean> {
+    return (await this.database.schemaVersion(this.#history)) === copyVersions.finished;
+  }
+
+  /** Throws unless the finished copy was made from the source as it is now. */
+  async checkSource(fingerprint: string): Promise<void> {
+    await this.database
+      .checkMigrations(this.#history, finishedFrom(fingerprint))
+      .catch((error: unknown) => {
+        if (!(error instanceof HoldfastError && error.code === 'failed_precondition')) throw error;
+        throw refusal(
+          'PostgreSQL has an earlier copy, whose SQLite file has changed since, or was another one. ' +
+            'It may have newer data too, so it is not overwritten. Name an empty database.',
+        );
+      });
+  }
+
+  /** From here on, the service starts on this database. */
+  async finish(fingerprint: string): Promise<void> {
+    if (!(await this.isFinished())) await this.database.migrate(this.#history, finishedFrom(fingerprint));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.database.destroy();
+  }
+}
