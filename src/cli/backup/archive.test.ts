@@ -54,6 +54,7 @@ it('returns what was written, also with long and non-ASCII paths and empty files
   expect(await verify(await archiveOf({ [long]: 'one', nothing: '' }))).toEqual({
     ...manifest,
     identities: new Map(),
+    hasServiceData: true,
     logs: [],
     filledStores: new Set(['data']),
   });
