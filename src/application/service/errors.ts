@@ -96,10 +96,17 @@ function hasClientErrorStatus(error: unknown): error is ErrorWithStatus {
 const isMeantForClient = ({ code, expose }: ErrorWithStatus): boolean =>
   expose === true || (typeof code === 'string' && code.startsWith('FST_'));
 
+/** Returns the 4xx status of an error whose message `toErrorResponse` would not send. */
+export function hiddenStatusOf(error: unknown): number | undefined {
+  if (error instanceof HoldfastError || !hasClientErrorStatus(error)) return undefined;
+  return isMeantForClient(error) ? undefined : error.statusCode;
+}
+
 /** Returns advice for the log line of a 500, if the error's author may have meant it for the client. */
 export function hiddenStatusAdviceOf(error: unknown): { readonly advice: string } | undefined {
-  if (!hasClientErrorStatus(error)) return undefined;
-  return { advice: `To send status ${error.statusCode} and this message, give the error expose: true.` };
+  const status = hiddenStatusOf(error);
+  if (status === undefined) return undefined;
+  return { advice: `To send status ${status} and this message, give the error expose: true.` };
 }
 
 /** Returns the headers of an error response. */

@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import {
   type FastifyError,
   type FastifyInstance,
@@ -8,10 +8,15 @@ import {
   type onRequestHookHandler,
 } from 'fastify';
 import { AssertionFailure, HoldfastError } from '../../../foundation/std/index.ts';
-import { type ErrorResponse, refusal, toErrorResponse } from '../errors.ts';
+import { type ErrorResponse, hiddenStatusOf, refusal, toErrorResponse } from '../errors.ts';
 import type { MalformedRequestResponder } from '../port/client-errors.ts';
 import type { PortListener } from '../port/listener.ts';
-import { recordHandlerPromise, servedRequestOf } from '../requests/served.ts';
+import {
+  hasHandlerStarted,
+  recordHandlerPromise,
+  recordHandlerStart,
+  servedRequestOf,
+} from '../requests/served.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
 import { AllowedMethodFinder } from './allow.ts';
@@ -52,6 +57,7 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
   app.addHook('onRoute', (route) => {
     const { handler } = route;
     route.handler = function (request, reply) {
+      recordHandlerStart(reply.raw);
       const handled = handler.call(this, request, reply);
       recordHandlerPromise(reply.raw, handled);
       return handled;
@@ -113,10 +119,7 @@ function onError(
   request: FastifyRequest,
   reply: FastifyReply,
 ): void {
-  const response =
-    error instanceof Error && (error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE'
-      ? refusal(413, `The body is too large: it may have ${request.routeOptions.bodyLimit} bytes.`)
-      : toErrorResponse(error, options.log);
+  const response = responseTo(error, reply, options);
   const { complete, socket } = request.raw;
   // Fastify closes the connection after any invalid body, but it is reusable if the body was fully read.
   if (complete) reply.removeHeader('connection');
@@ -127,6 +130,20 @@ function onError(
   const details = { endpoint: endpointOf(request), isDueToDisconnect: isDueToDisconnect(error, request) };
   (servedRequestOf(reply.raw) ?? injected(options, reply)).failed(error, response, details);
   sendError(options, reply, response);
+}
+
+function responseTo(error: unknown, reply: FastifyReply, { log }: FastifyAppOptions): ErrorResponse {
+  if (error instanceof Error && (error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE') {
+    const { bodyLimit } = reply.request.routeOptions;
+    return refusal(413, `The body is too large: it may have ${bodyLimit} bytes.`);
+  }
+
+  // Plugins refuse a request by throwing a 4xx in a hook. An SDK in a hook may do so too, so the message
+  // stays hidden.
+  const status = hasHandlerStarted(reply.raw) ? undefined : hiddenStatusOf(error);
+  if (status !== undefined) return refusal(status, STATUS_CODES[status] ?? 'The request was refused.');
+
+  return toErrorResponse(error, log);
 }
 
 /**

@@ -4,9 +4,14 @@ import type { ServerResponse } from 'node:http';
 import type { ServedRequest } from './served-request.ts';
 
 const served = Symbol('served');
+const started = Symbol('started');
 const handling = Symbol('handling');
 
-type ServedResponse = ServerResponse & { [served]?: ServedRequest; [handling]?: Promise<unknown> };
+type ServedResponse = ServerResponse & {
+  [served]?: ServedRequest;
+  [started]?: true;
+  [handling]?: Promise<unknown>;
+};
 
 export function attachServedRequest(response: ServedResponse, request: ServedRequest): void {
   response[served] = request;
@@ -19,6 +24,15 @@ export function servedRequestOf(response: ServedResponse): ServedRequest | undef
 export function recordResponseSent(response: ServedResponse, atMs: number): void {
   const request = response[served];
   if (request !== undefined) request.sentAtMs ??= atMs;
+}
+
+export function recordHandlerStart(response: ServedResponse): void {
+  response[started] = true;
+}
+
+/** Whether the request has passed the hooks that run before its handler. */
+export function hasHandlerStarted(response: ServedResponse): boolean {
+  return response[started] === true;
 }
 
 /** Records the handler's promise, in case the caller disconnects before it settles. */
