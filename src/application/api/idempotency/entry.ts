@@ -8,6 +8,8 @@ import { limits } from '../limits.ts';
 export interface IdempotentRequest {
   readonly operation: string;
   readonly user: string | undefined;
+  /** Tells one user's organizations apart. Undefined if the request needs no such check. */
+  readonly userDigest: string | undefined;
   /** Undefined if the service has no `idempotencyScope`, and null if this request is outside any scope. */
   readonly scope: string | null | undefined;
   readonly key: unknown;
@@ -32,10 +34,13 @@ export interface IdempotencyRow {
 }
 
 /**
- * The cookies' fingerprint is stored with the response instead of in the row's fingerprint, so that earlier
- * releases can still match the row's fingerprint.
+ * The digests of the cookies and the user are stored with the response instead of in the row's fingerprint,
+ * so that earlier releases can still match the row's fingerprint.
  */
-type StoredResponse = EndpointResponse & { readonly cookiesFingerprint?: string | undefined };
+type StoredResponse = EndpointResponse & {
+  readonly cookiesFingerprint?: string | undefined;
+  readonly userDigest?: string | undefined;
+};
 
 export function idempotencyEntryOf(service: string, request: IdempotentRequest): IdempotencyEntry {
   const { operation, user, scope, key, input } = request;
@@ -54,7 +59,7 @@ export function idempotencyEntryOf(service: string, request: IdempotentRequest):
 }
 
 export function encodeResponseForStorage(
-  { user, cookies }: IdempotencyEntry,
+  { user, userDigest, scope, cookies }: IdempotencyEntry,
   response: EndpointResponse,
 ): string {
   // A cookie may hold a session, which must not be replayed to another client that knows the key.
@@ -62,12 +67,14 @@ export function encodeResponseForStorage(
   const kept = user === undefined && response.headers ? { ...response, headers } : response;
 
   const cookiesFingerprint = cookies === undefined ? undefined : fingerprintOf(cookies);
-  return JSON.stringify({ ...kept, cookiesFingerprint } satisfies StoredResponse);
+  // A scope says whose response this is, so the rest of the user may change.
+  const digests = { cookiesFingerprint, userDigest: scope === undefined ? userDigest : undefined };
+  return JSON.stringify({ ...kept, ...digests } satisfies StoredResponse);
 }
 
 /**
  * Returns the stored response if it belongs to the same request, and otherwise says how the two requests
- * differ.
+ * differ. Throws `internal` if only the details of their user differ.
  */
 export function matchStoredResponse(
   entry: IdempotencyEntry,
@@ -75,11 +82,32 @@ export function matchStoredResponse(
 ): EndpointResponse | 'another input' | 'other cookies' {
   if (entry.comparesInput && row.fingerprint !== entry.fingerprint) return 'another input';
 
-  const { cookiesFingerprint, ...response } = JSON.parse(row.response) as StoredResponse;
+  const { cookiesFingerprint, userDigest, ...response } = JSON.parse(row.response) as StoredResponse;
   const comparesCookies = cookiesFingerprint !== undefined && entry.cookies !== undefined;
-  return comparesCookies && cookiesFingerprint !== fingerprintOf(entry.cookies)
-    ? 'other cookies'
-    : response;
+  if (comparesCookies && cookiesFingerprint !== fingerprintOf(entry.cookies)) return 'other cookies';
+
+  const comparesUser = userDigest !== undefined && entry.userDigest !== undefined;
+  if (comparesUser && userDigest !== entry.userDigest) throw changedUserError(entry);
+  return response;
+}
+
+/**
+ * The request is another organization's, or a retry after the user has changed. A replay would be wrong for
+ * the first, and a second run for the other. A 4xx would tell a retry that nothing has happened.
+ */
+function changedUserError({ operation, key, scope }: IdempotencyEntry): HoldfastError {
+  const advice =
+    scope === undefined
+      ? 'Set idempotencyScope to a function that returns the tenant, or to false if there are no tenants.'
+      : 'The key was stored before idempotencyScope was set, and is refused until it expires.';
+  const cause = new Error(
+    `The user of ${operation} has the same id as before, but other fields. ${advice}`,
+  );
+
+  const text =
+    `The idempotency key ${JSON.stringify(key)} was used when this user had other details, such as another ` +
+    'organization. This request was not run, but the first may have taken effect.';
+  return new HoldfastError('internal', text, { cause });
 }
 
 /** Equal inputs get the same fingerprint, whatever the order of their fields. */
