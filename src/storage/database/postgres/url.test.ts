@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { parsePostgresUrlSettings } from './url.ts';
 
 const base = 'postgres://u:hidden@db.example:5432/shop';
@@ -32,6 +32,18 @@ it.each([
 ])('the URL parameter ?%s is passed to the driver as ?%s', (query, passed, settings) => {
   const connectionString = `${base}?${passed}`;
   expect(parsePostgresUrlSettings(`${base}?${query}`)).toMatchObject({ connectionString, ...settings });
+});
+
+it('PGCHANNELBINDING counts unless the URL has the parameter', () => {
+  onTestFinished(() => vi.unstubAllEnvs());
+  const settingsWith = (value, query = '') => {
+    vi.stubEnv('PGCHANNELBINDING', value);
+    return parsePostgresUrlSettings(base + query);
+  };
+
+  expect(settingsWith('require')).toEqual(settingsWith('', '?channel_binding=require'));
+  expect(settingsWith('require', '?channel_binding=prefer').channelBinding).toBe('prefer');
+  expect(() => settingsWith('required')).toThrow('PGCHANNELBINDING must be disable, prefer or require');
 });
 
 it('dbname replaces the database', () => {

@@ -70,8 +70,7 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
 
   const kept = new Map([...given].filter(([name]) => passed.has(name) || name === 'sslmode'));
   const host = given.get('host') ?? url.hostname;
-  const channelBinding = (given.get('channel_binding') ??
-    'disable') as PostgresUrlSettings['channelBinding'];
+  const channelBinding = channelBindingOf(given);
   const isTlsOpen = leavesTlsOpen(kept, given, host);
   // Only without `uselibpqcompat` does `pg` know this mode.
   if (isTlsOpen) kept.set('sslmode', 'no-verify').delete('uselibpqcompat');
@@ -94,6 +93,15 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
     isTlsOpen,
     ignored,
   };
+}
+
+/** As in libpq, the URL's parameter overrides the variable. */
+function channelBindingOf(given: Parameters): PostgresUrlSettings['channelBinding'] {
+  const value = given.get('channel_binding') ?? (process.env.PGCHANNELBINDING || 'disable');
+  if (value === 'disable' || value === 'prefer' || value === 'require') return value;
+
+  const text = `PGCHANNELBINDING must be disable, prefer or require, not ${JSON.stringify(value)}.`;
+  throw new HoldfastError('invalid_argument', text);
 }
 
 const securityWords = ['ssl', 'tls', 'gss', 'krb', 'require', 'channel', 'encrypt'];
