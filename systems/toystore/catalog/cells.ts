@@ -3,7 +3,7 @@
 import type { z } from 'zod';
 import { unescapeCsvFormula } from '../csv.ts';
 import type { CsvRow } from './csv-table.ts';
-import { canBeSameCurrency, currencyOf, isCents, isPlain } from './units.ts';
+import { canBeSameCurrency, currencyOf, isCents, isPlain, withoutRemarks } from './units.ts';
 import { type DecimalMark, parseLocaleNumberCandidates, unitOf } from './written-number.ts';
 
 /** One cell, with what the rest of its file says about it. */
@@ -26,7 +26,7 @@ const booleans = new Map([
 
 export function cellOf(row: CsvRow, column: string, headingUnit: string, mark?: DecimalMark): Cell {
   const text = row.cells[column] ?? '';
-  return { row, column, text, unit: unitOf(text) || headingUnit, mark };
+  return { row, column, text, unit: unitOf(text) || withoutRemarks(headingUnit), mark };
 }
 
 export function priceOf(cell: Cell): number {
@@ -65,16 +65,29 @@ export function fieldOf(cell: Cell, schema: z.ZodType): unknown {
   return parsed.data;
 }
 
-/** A store has one currency, and knows no rate of exchange. */
-export function assertOneCurrency(prices: readonly Cell[]): void {
+/**
+ * A store has one currency, and knows no rate of exchange. `labels` are the cells of the column `currency`.
+ * One that is not known, such as `US Dollar`, can only be compared with the others.
+ */
+export function assertOneCurrency(prices: readonly Cell[], labels: readonly Cell[]): void {
+  const ofPrices = prices.map((cell) => ({ cell, currency: currencyOf(cell.unit) }));
+  const ofLabels = labels.map((cell) => ({ cell, currency: currencyOf(cell.text) }));
+
+  assertSameCurrency(
+    ofLabels.map(({ cell, currency }) => ({ cell, currency: currency ?? cell.text.toUpperCase() })),
+  );
+  assertSameCurrency([...ofPrices, ...ofLabels]);
+}
+
+function assertSameCurrency(cells: readonly { cell: Cell; currency: string | undefined }[]): void {
   const seen = new Set<string>();
-  for (const cell of prices) {
-    const currency = currencyOf(cell.unit);
-    if (currency === undefined || seen.has(currency)) continue;
+  for (const { cell, currency } of cells) {
+    if (!currency || seen.has(currency)) continue;
 
     const other = [...seen].find((each) => !canBeSameCurrency(each, currency));
     if (other !== undefined) {
-      throw invalid(cell, ` in ${currency}, after a price in ${other}: write all prices in one currency`);
+      const which = cell.column === 'price' ? ` in ${currency}` : '';
+      throw invalid(cell, `${which}, after a price in ${other}: write all prices in one currency`);
     }
     seen.add(currency);
   }

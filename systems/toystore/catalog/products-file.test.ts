@@ -41,6 +41,18 @@ describe('the list of toys', () => {
     ['a full-width cent sign', `${head}\nPokémon,129950￠,1000`],
     ['dollars under a heading in cents', 'name,price (cents),quantity\nPokémon,$1299.50,1000'],
     ['a currency as a code and as a sign', 'name,price (USD),quantity\nPokémon,$1299.50,1000'],
+    ['remarks in headings', 'name,price (incl. VAT),quantity (available)\nPokémon,1299.5,1000'],
+    ['a net price', 'name,Price (net),Quantity (in stock)\nPokémon,1299.5,1000'],
+    [
+      'a remark beside a unit',
+      'name;price (cents, incl. 7,7% VAT);quantity (on hand)\nPokémon;129950;1000',
+    ],
+    ['a remark beside a sign', 'name,Price € (gross),quantity\nPokémon,1299.5,1000'],
+    ...['1 299,50 kr', 'kr. 1.299,50', '1299,50 kr.', '1 299,50 zł', '1 299,50 Kč', '1299,50 Kc\u030c'].map(
+      (price) => [`the price ${price}`, `name;price;quantity\nPokémon;${price};1000`],
+    ),
+    ['a currency column', 'name;price (kr);quantity;currency\nPokémon;1299,50;1000;SEK'],
+    ['a currency that is spelled out', `${head},currency\nPokémon,$1299.50,1000,US Dollar`],
     ['a separator hint', 'sep=;\nname;price;quantity\nPokémon;1299.5;1000'],
     ['a PowerShell type line', `#TYPE System.Object\n${head}\nPokémon,1299.5,1000`],
     ['a title, empty rows and columns', `Toys,,,\n,,,\n,${head},\n\n,Pokémon,1299.5,1000,\n,,,\n \n`],
@@ -51,6 +63,12 @@ describe('the list of toys', () => {
     const expected = [{ name: 'Pokémon', price: 1299.5, quantity: 1000 }];
     expect(read(text)).toEqual(expected);
     expect(parseProductsCsv(Buffer.from(`\ufeff${text}`, 'utf16le'), 'f')).toEqual(expected);
+  });
+
+  it('a dash stands for the decimals of a whole price', () => {
+    expect(read('name;price;quantity\nTux;1.299,- Kč;5')).toEqual([
+      { name: 'Tux', price: 1299, quantity: 5 },
+    ]);
   });
 
   it('a product list in a code page is refused', () => {
@@ -83,6 +101,17 @@ describe('the list of toys', () => {
     ['name,price ($000),quantity\nTux,1,1', 'line 2 has the price "1" in the unknown unit "$000"'],
     ['name,price,quantity (dozens)\nTux,1,1', 'in the unknown unit "dozens"'],
     [`${head}\nTux,$1,1\nUno,1 €,1`, 'line 3 has the price "1 €" in €, after a price in $'],
+    ['name,price (net wholesale),quantity\nTux,1,1', 'in the unknown unit "wholesale"'],
+    ['name,price (per 100),quantity\nTux,1,1', 'in the unknown unit "100"'],
+    ['name,price (net %),quantity\nTux,1,1', 'in the unknown unit "%"'],
+    ['name,price (net),quantity\nTux,1,1\nname,price (gross),quantity\nUno,1,1', 'line 3 has'],
+    [`${head}\nTux,1 kr,1\nUno,1 zł,1`, 'in zł, after a price in kr'],
+    [
+      `${head},Currency\nTux,1,1,usd\nUno,1,1,\nClue,1,1,EUR`,
+      'line 4 has the currency "EUR", after a price in USD',
+    ],
+    [`${head},currency\nTux,1,1,Pound\nUno,1,1,Yen`, 'write all prices in one currency'],
+    [`${head},currency\nTux,$1,1,EUR`, 'write all prices in one currency'],
     [`${head}\nTux,1 USD,1\nUno,1 CAD,1`, 'write all prices in one currency'],
     [`${head}\nTux,1,1\nname,price (cents),quantity\nUno,50,1`, 'line 3 has'],
     [`${head},notes\nTux,1,299.00,100,`, 'line 2 has 1,299.00, which can be one number or two fields'],

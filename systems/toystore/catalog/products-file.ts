@@ -20,7 +20,7 @@ const addedColumns = addedFields.map(([column]) => column);
  */
 export function parseProductsCsv(bytes: Uint8Array, file: string): Product[] {
   try {
-    return productsOf(readCsvTable(decodeTextFile(bytes), requiredColumns, addedColumns));
+    return productsOf(readCsvTable(decodeTextFile(bytes), requiredColumns, [...addedColumns, 'currency']));
   } catch (error) {
     const message = `${file} is not a valid list of toys: ${(error as Error).message}`;
     throw new HoldfastError('invalid_argument', message);
@@ -58,7 +58,10 @@ function productsOf(table: CsvTable): Product[] {
   });
 
   assertNoSplitNumbers(table, rows);
-  assertOneCurrency(rows.map((row) => cellAt(row, 'price')));
+  assertOneCurrency(
+    rows.map((row) => cellAt(row, 'price')),
+    rows.map((row) => cellAt(row, 'currency')),
+  );
   return products;
 }
 

@@ -5,11 +5,43 @@ const currencySign = /^[A-Z]{0,2}(\p{Sc})$/u;
 const currencyWords = new Map([
   ['dollar', '$'],
   ['euro', '€'],
+  ['kr', 'kr'],
+  ['zł', 'zł'],
+  ['kč', 'Kč'],
 ]);
 
-const cents = /^(¢|cents?|cts?)$/i;
+const cents = /^(¢|cents?|cts?)\.?$/i;
 /** These say that a number counts single toys, or is the price of one. */
-const singleToys = /^(|each|(per )?(pcs?|pieces?|units?|items?|toys?)|stock)$/i;
+const singleToys = /^(|each|(per )?(pcs?|pieces?|units?|items?|toys?)|stock)\.?$/i;
+
+/** These words of a heading say which price or stock is meant, and leave its unit as it is. */
+const remarkWords = new Set([
+  ...[
+    'incl',
+    'inc',
+    'including',
+    'excl',
+    'exc',
+    'ex',
+    'excluding',
+    'with',
+    'without',
+    'plus',
+    'before',
+    'after',
+  ],
+  ...['vat', 'gst', 'tax', 'taxes', 'included', 'excluded', 'net', 'gross'],
+  ...['retail', 'list', 'sale', 'sales', 'selling', 'regular', 'current', 'rrp', 'msrp'],
+  ...['available', 'left', 'remaining', 'initial', 'stock', 'on', 'hand', 'in'],
+  ...['each', 'per', 'pc', 'pcs', 'piece', 'pieces', 'unit', 'units', 'item', 'items', 'toy', 'toys'],
+]);
+const taxRate = /[\d.,]+\s*%(?=\s*(vat|gst|tax))|(?<=(vat|gst|tax)\s*)[\d.,]+\s*%/gi;
+
+/** Returns the unit in what a heading adds to its name: `EUR` for `EUR, incl. 19% VAT`. */
+export function withoutRemarks(addition: string): string {
+  const words = addition.replace(taxRate, ' ').split(/[\s,;/()]+|\.(?!\d)/);
+  return words.filter((word) => word !== '' && !remarkWords.has(word.toLowerCase())).join(' ');
+}
 
 export const isCents = (unit: string): boolean => cents.test(unit);
 
@@ -20,7 +52,7 @@ export function currencyOf(unit: string): string | undefined {
   if (isCents(unit)) return undefined;
   if (currencySign.test(unit)) return unit;
   if (currencyCodes.has(unit.toUpperCase())) return unit.toUpperCase();
-  return currencyWords.get(unit.toLowerCase().replace(/s$/, ''));
+  return currencyWords.get(unit.normalize('NFC').toLowerCase().replace(/[s.]$/, ''));
 }
 
 /** Whether two currencies can be the same, as `$` and `USD` can. */
