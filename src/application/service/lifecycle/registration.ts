@@ -58,10 +58,16 @@ export class RegistryConnection {
    */
   async open({ isNeededNow }: { readonly isNeededNow: boolean }): Promise<void> {
     const { registries, clusterKey: key, variables } = this.#env;
-    const isUnused = !isNeededNow && !variables.HOLDFAST_REGISTRY?.trim();
+    const isConfigured = Boolean(variables.HOLDFAST_REGISTRY?.trim());
+    const isUnused = !isNeededNow && !isConfigured;
     if (registries.length === 0 || isUnused) return;
+
+    // The absence of a registry is no fault until one is configured or has responded.
+    let isExpected = isConfigured;
     const observe = (event: RegistryEvent): void => {
-      report(event, this.#log);
+      isExpected ||= event.type === 'registered' || event.type === 'watch-opened';
+      if (isExpected) report(event, this.#log);
+      else reportWithoutRegistry(event, this.#log);
       if (event.type === 'registered') this.#onListed();
     };
     this.#createClient = (await import('../../../network/registry/client/index.ts')).createRegistryClient;
@@ -158,6 +164,13 @@ export function announcedHost({ host, advertiseHost, registries }: ServiceEnviro
   if (!isWildcardHost(host)) return host;
   const isLocal = registries.every((registry) => isLoopback(new URL(registry).hostname));
   return isLocal ? '127.0.0.1' : hostname();
+}
+
+function reportWithoutRegistry(event: RegistryEvent, log: Logger): void {
+  const { type, registry } = event;
+  if (type === 'announce-failed') log.info('will register once a registry listens', { registry });
+  else if (type === 'watch-lost') log.debug(type, { registry });
+  else report(event, log);
 }
 
 function report(event: RegistryEvent, log: Logger): void {
