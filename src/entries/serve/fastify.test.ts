@@ -3,6 +3,7 @@ import { fastify } from 'fastify';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
+import { defineService } from '../../application/service/index.ts';
 import { serveForTest } from './testing/embedded.ts';
 
 const Name = z.object({ name: z.string() });
@@ -73,4 +74,69 @@ describe.each(['before', 'after'])("mounted in Fastify %s the server's routes an
     expect(JSON.parse(await send('POST', '/signed', spaced))).toBe(spaced);
     expect(await send('PUT', '/file', Buffer.alloc(2_000_000))).toBe('2000000');
   });
+});
+
+describe('a guard by route', () => {
+  const Staff = defineApi('staff', {
+    salaries: { http: 'GET /admin/salaries', output: z.string() },
+    person: { http: 'GET /admin/:name', input: Name, output: z.string() },
+    hours: { http: 'GET /hours', output: z.string() },
+  });
+  const handlers = { salaries: () => 'secret', person: () => 'secret', hours: () => 'open' };
+  const plain = defineService({
+    name: 'plain',
+    http(app) {
+      app.get('/', () => 'home');
+      app.get('/admin/:name', () => 'secret');
+      app.get('/files/*', () => 'a file');
+    },
+  });
+
+  async function start(routerOptions = {}) {
+    const app = fastify({ routerOptions });
+    app.addHook('onRequest', async ({ routeOptions: { url = '' }, params }, reply) => {
+      reply.header('x-route', params.name ? `${url} ${params.name}` : url);
+      if (url.includes('/admin/')) return reply.code(401).send();
+    });
+    await app.register((await serveForTest([implement(Staff, { handlers }), plain])).fastify);
+    app.get('/*', () => 'a page');
+    app.get('/admin/help', () => 'help');
+    onTestFinished(() => app.close());
+
+    const url = await app.listen({ host: '127.0.0.1', port: 0 });
+    return async (path, method = 'GET') => {
+      const { status, headers } = await fetch(url + path, { method });
+      return `${status} ${headers.get('x-route')}`;
+    };
+  }
+
+  it.each([{}, { ignoreTrailingSlash: true }])('sees the path of each route with %o', async (options) => {
+    const send = await start(options);
+
+    expect(await send('/admin/salaries')).toBe('401 /admin/salaries');
+    expect(await send('/admin/salaries', 'HEAD')).toBe('401 /admin/salaries');
+    expect(await send('/admin/ada')).toBe('401 /admin/:name ada');
+    expect(await send('/hours')).toBe('200 /hours');
+    expect(await send('/plain/admin/ada')).toBe('401 /plain/admin/:name ada');
+    expect(await send('/plain/files/a/b')).toBe('200 /plain/files/*');
+    expect(await send('/plain/')).toBe('200 /plain/');
+    expect(await send('/plain/nothing')).toBe('404 /plain/*');
+    expect(await send('/elsewhere')).toBe('200 /*');
+  });
+
+  it("is not avoided by a value beyond the server's maxParamLength", async () => {
+    const long = 'a'.repeat(150);
+    const send = await start();
+    const sendToLenient = await start({ maxParamLength: 200 });
+
+    for (const path of [`/admin/${long}`, `/plain/admin/${long}`]) {
+      expect(await send(path)).toMatch(/^(404|414) /);
+      expect(await sendToLenient(path)).toMatch(/^401 /);
+    }
+  });
+});
+
+it('refuses a prefix', async () => {
+  const app = fastify().register((await serveForTest([office])).fastify, { prefix: '/api' });
+  await expect(app.ready()).rejects.toThrow('cannot be registered under the prefix /api');
 });

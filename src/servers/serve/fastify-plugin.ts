@@ -1,21 +1,116 @@
-import type { FastifyInstance, FastifyPluginCallback } from 'fastify';
-import type { EmbeddedRequestListener } from './listener.ts';
+import type { IncomingMessage } from 'node:http';
+import type { FastifyInstance, FastifyPluginCallback, FastifyReply, FastifyRequest } from 'fastify';
+import { internalPrefix } from '../../application/service/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import type { EmbeddedRequestListener, EmbeddedRoute } from './listener.ts';
 
 type ConstraintStrategy = Parameters<FastifyInstance['addConstraintStrategy']>[0];
+
+interface MountedPath {
+  readonly url: string;
+  /** Undefined stands for all methods. */
+  readonly methods?: readonly string[] | undefined;
+}
 
 /** Numbers the constraints, so that one server can mount several sets of services. */
 let pluginCount = 0;
 
 /**
- * Mounts the listener as a route of a Fastify server, so that the server's hooks run for it. A constraint
- * limits that route to Holdfast's requests, which leaves `/*` free for the server's own routes.
+ * Mounts each route of the listener as a route of a Fastify server, so that the server's hooks run for it,
+ * and see its path. A constraint limits that route to the requests that the gateway takes for it. So the two
+ * routers cannot disagree, and the same path stays free for the server's own routes.
  */
-export function fastifyPluginOf({ isRouted, listener }: EmbeddedRequestListener): FastifyPluginCallback {
+export function fastifyPluginOf(embedded: EmbeddedRequestListener): FastifyPluginCallback {
   const name = `holdfast${++pluginCount}`;
-  const strategy: ConstraintStrategy = {
+  const ids = new Map(embedded.routes.map((route, index) => [route, `route-${index}`]));
+  const internalId = 'internal';
+
+  const idOf = (request: IncomingMessage): string | undefined => {
+    if (request.url?.startsWith(internalPrefix)) return internalId;
+    const found = embedded.find(request);
+    return found && ids.get(found.route);
+  };
+
+  const handler = (request: FastifyRequest, reply: FastifyReply): void => {
+    if (hasMissedServiceRoute(embedded, request)) {
+      reply.callNotFound();
+      return;
+    }
+
+    for (const [header, value] of Object.entries(reply.getHeaders()))
+      reply.raw.setHeader(header, value ?? '');
+    reply.hijack();
+    embedded.listener(request.raw, reply.raw);
+  };
+
+  return (scope, _options, done) => {
+    if (scope.prefix !== '' && scope.prefix !== '/') {
+      const text =
+        `Holdfast's plugin cannot be registered under the prefix ${scope.prefix}. Register it without one, ` +
+        'and give the prefix to defineApi, or to the routes of the config.';
+      done(new HoldfastError('invalid_argument', text));
+      return;
+    }
+
+    scope.addConstraintStrategy(constraintStrategyOf(name, idOf));
+    // The body stays unread, because uploads are streamed and a webhook's signature needs the original bytes.
+    scope.removeAllContentTypeParsers();
+    scope.addContentTypeParser('*', (_request, _body, parsed) => parsed(null));
+
+    const mount = (id: string, { url, methods }: MountedPath): void => {
+      for (const method of scope.supportedMethods.filter((each) => methods?.includes(each) ?? true)) {
+        try {
+          scope.route({ method, url, constraints: { [name]: id }, exposeHeadRoute: false, handler });
+        } catch (error) {
+          // The server's options decide which paths are the same, as `/a` and `/a/` may be.
+          if ((error as NodeJS.ErrnoException).code !== 'FST_ERR_DUPLICATED_ROUTE') throw error;
+        }
+      }
+    };
+
+    mount(internalId, { url: `${internalPrefix}*` });
+    for (const [route, id] of ids) {
+      for (const path of mountedPathsOf(embedded, route)) mount(id, path);
+    }
+    done();
+  };
+}
+
+/** A route with a prefix has the paths of its service, if that runs here, and a wildcard for the rest. */
+function mountedPathsOf(embedded: EmbeddedRequestListener, route: EmbeddedRoute): MountedPath[] {
+  const prefix = route.prefix === '/' ? '' : (route.prefix ?? '');
+  const implied = route.methods?.includes('GET') ? ['HEAD', 'OPTIONS'] : ['OPTIONS'];
+  const methods = route.methods && [...route.methods, ...implied];
+  if (route.path) return [{ url: prefix + route.path, methods }];
+
+  const stripped = route.keepPrefix ? '' : prefix;
+  const ofService = (embedded.localServiceOf(route)?.routeIndex?.routes ?? [])
+    .map((each) => ({ ...each, url: stripped + each.url }))
+    .filter(({ url }) => url.startsWith(`${prefix}/`));
+  return [...ofService, { url: prefix || '/', methods }, { url: `${prefix}/*`, methods }];
+}
+
+/**
+ * The server's router skips a route if a value is longer than its `maxParamLength`. The request must not
+ * reach that route through the wildcard, where a guard would not know it.
+ */
+function hasMissedServiceRoute(embedded: EmbeddedRequestListener, request: FastifyRequest): boolean {
+  const found = embedded.find(request.raw);
+  if (found === undefined || found.route.path) return false;
+
+  const index = embedded.localServiceOf(found.route)?.routeIndex;
+  const names = index?.parametersOf(request.method, found.path) ?? [];
+  return names.some((each) => each !== '*' && !Object.hasOwn(request.params as object, each));
+}
+
+function constraintStrategyOf(
+  name: string,
+  derive: (request: IncomingMessage) => string | undefined,
+): ConstraintStrategy {
+  return {
     name,
     mustMatchWhenDerived: true,
-    deriveConstraint: (request) => (isRouted(request) ? name : (undefined as never)),
+    deriveConstraint: (request) => derive(request) as string,
     storage() {
       const handlers = new Map();
       return {
@@ -23,20 +118,5 @@ export function fastifyPluginOf({ isRouted, listener }: EmbeddedRequestListener)
         set: (value, each) => handlers.set(value, each),
       };
     },
-  };
-
-  return (scope, _options, done) => {
-    scope.addConstraintStrategy(strategy);
-    // The body stays unread, because uploads are streamed and a webhook's signature needs the original bytes.
-    scope.removeAllContentTypeParsers();
-    scope.addContentTypeParser('*', (_request, _body, parsed) => parsed(null));
-
-    scope.all('/*', { constraints: { [name]: name } }, (request, reply) => {
-      for (const [header, value] of Object.entries(reply.getHeaders()))
-        reply.raw.setHeader(header, value ?? '');
-      reply.hijack();
-      listener(request.raw, reply.raw);
-    });
-    done();
   };
 }

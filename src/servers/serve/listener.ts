@@ -11,7 +11,7 @@ import {
   type StaticPageRules,
 } from '../gateway/config/rules.ts';
 import { normalisePath } from '../gateway/core/path.ts';
-import { RouteTable } from '../gateway/core/route-table.ts';
+import { type FoundRoute, RouteTable } from '../gateway/core/route-table.ts';
 import { socketsAllowedByHostCors } from '../gateway/forwarded.ts';
 import { acceptExternalConnection } from './directory.ts';
 import { type PathSpelling, pathSpellingOf } from './path-spelling.ts';
@@ -27,6 +27,8 @@ const framing: ReadonlySet<string> = new Set(['content-length', 'content-encodin
 /** Express adds the path at which it has mounted the listener, and the target as the client wrote it. */
 type MountedRequest = IncomingMessage & { baseUrl?: string; originalUrl?: string };
 
+export type EmbeddedRoute = ResolvedRouteConfig | StaticPageRules;
+
 interface RunningServices {
   readonly front: ColocatedService;
   readonly services: readonly ColocatedService[];
@@ -34,19 +36,21 @@ interface RunningServices {
 
 /** Passes the requests of another `node:http` server to the gateway of this process. */
 export class EmbeddedRequestListener {
+  readonly routes: readonly EmbeddedRoute[];
   readonly #front: ColocatedService;
   readonly #services: readonly ColocatedService[];
-  readonly #table: RouteTable<ResolvedRouteConfig | StaticPageRules>;
+  readonly #table: RouteTable<EmbeddedRoute>;
 
   constructor({ front, services }: RunningServices, config: GatewayConfig) {
     const { routes, pages } = resolveGatewayRules(config, {});
     this.#front = front;
     this.#services = services;
-    this.#table = new RouteTable([...routes, ...pages]);
+    this.routes = [...routes, ...pages];
+    this.#table = new RouteTable(this.routes);
   }
 
   readonly listener = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
-    if (next !== undefined && !this.isRouted(request)) {
+    if (next !== undefined && !this.#isRouted(request)) {
       next();
       return;
     }
@@ -79,14 +83,24 @@ export class EmbeddedRequestListener {
     if ('files' in route) return false;
 
     // Only the response tells what a service in another process accepts.
-    const local = this.#services.find(({ name }) => name === route.service);
+    const local = this.localServiceOf(route);
     return local === undefined || (local.acceptsWebSockets() && protocol === 'websocket');
   }
 
-  readonly isRouted = ({ method = '', url = '', headers }: IncomingMessage): boolean => {
+  /** A preflight belongs to the route of the request that it announces. */
+  find({ method = '', url = '', headers }: IncomingMessage): FoundRoute<EmbeddedRoute> | undefined {
     const wanted = method === 'OPTIONS' ? (headers['access-control-request-method'] ?? method) : method;
-    return url.startsWith(internalPrefix) || this.#table.find(wanted, url).kind === 'route';
-  };
+    const found = this.#table.find(wanted, url);
+    return found.kind === 'route' ? found : undefined;
+  }
+
+  localServiceOf(route: EmbeddedRoute): ColocatedService | undefined {
+    return 'files' in route ? undefined : this.#services.find(({ name }) => name === route.service);
+  }
+
+  #isRouted(request: IncomingMessage): boolean {
+    return request.url?.startsWith(internalPrefix) === true || this.find(request) !== undefined;
+  }
 
   #spellingOf({ method = '', url = '', baseUrl = '', originalUrl = '' }: MountedRequest): PathSpelling {
     const found = this.#table.find(method, url);

@@ -4,6 +4,7 @@ import type { AssertionFailure } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Discovery, InstanceState } from '../../../network/calls/index.ts';
 import type { ServiceContext } from '../define.ts';
+import type { RouteIndex } from '../http/route-index.ts';
 import type { ServiceLimits } from '../limits.ts';
 import type { Variables } from '../settings/environment.ts';
 
@@ -68,6 +69,8 @@ export interface RunningService {
 export interface ColocatedService extends RunningService {
   readonly context: ServiceContext;
   readonly isDatabaseReady: boolean;
+  /** Undefined if `rewriteUrl` decides which route a path has. */
+  readonly routeIndex: RouteIndex | undefined;
   acceptsWebSockets(): boolean;
   acceptLocal(socket: Socket): void;
   /**

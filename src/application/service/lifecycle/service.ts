@@ -11,6 +11,7 @@ import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { withErrorBodyFallback } from '../errors.ts';
 import type { GrpcServerTransport } from '../grpc/grpc.ts';
 import { createFastifyApp } from '../http/http.ts';
+import { indexRoutes } from '../http/route-index.ts';
 import { HttpServerTransport } from '../http/transport.ts';
 import { limits as defaultLimits, type ServiceLimits } from '../limits.ts';
 import type { LinkRpcServer } from '../links/link-endpoints.ts';
@@ -68,6 +69,7 @@ export class ServiceRuntime implements ColocatedService {
   #context: ServiceContext | undefined;
   #listener: PortListener | undefined;
   #app: FastifyInstance | undefined;
+  routeIndex: ColocatedService['routeIndex'];
   #grpc: GrpcServerTransport | undefined;
   #linkEndpoints: LinkRpcServer | undefined;
   readonly #state = new ReportedInstanceState(() => this.#reportState());
@@ -242,6 +244,7 @@ export class ServiceRuntime implements ColocatedService {
     const parts = { listener, transport: this.#transport, clientErrors: this.#clientErrors, rewriteUrl };
     const app = createFastifyApp({ ...this.#serving, ...parts });
     this.#app = app;
+    if (colocation && !rewriteUrl) this.routeIndex = indexRoutes(app);
 
     addPlatformRoutes(app, context, {
       serving: this.#serving,
