@@ -18,6 +18,7 @@ import { claimData, dataDirOf } from '../../storage/data-folder/index.ts';
 import { databasePlace, ProcessConnections } from '../../storage/database/index.ts';
 import type { DatabaseRevocationStore } from '../gateway/revocations/store.ts';
 import { CoordinationTables, coordinationMigrationOwner } from './coordination-tables.ts';
+import { refuseUndeclaredVariables } from './differing-variables.ts';
 import { ServiceDirectory } from './directory.ts';
 import {
   configuredEnvVariables,
@@ -149,25 +150,10 @@ export class MultiServiceProcess {
 
   async #startServices(): Promise<void> {
     const { local } = this.#plan;
-    const { folder, definitions, topology, databaseFor } = this.#options;
+    const { topology, databaseFor } = this.#options;
     if (databaseFor === undefined) refuseAbandonedSystemData(topology, local, this.#settings);
 
-    // A module may read `process.env` as it loads.
-    const { common, conflicting } = splitEnvVariablesByConflict(
-      local.map((spec) => configuredEnvVariables(spec, this.#settings)),
-    );
-    this.#unexport = exportToProcessEnv(common);
-    for (const name of conflicting) {
-      const remedy = 'declare it in the env of each service, and read it from config';
-      this.#log.warn({
-        error: `Services have different values of ${name}, so process.env has none: ${remedy}.`,
-      });
-    }
-
-    const loaded: [ProcessSpec, ServiceDefinition][] = [];
-    for (const spec of local) {
-      loaded.push([spec, definitions?.get(spec.service) ?? (await loadServiceDefinition(spec, folder))]);
-    }
+    const loaded = await this.#loadServices();
 
     // The services start concurrently, because one service may call another during its startup.
     const outcomes = await Promise.allSettled(loaded.map((each) => this.#startService(...each)));
@@ -179,6 +165,39 @@ export class MultiServiceProcess {
       const text = failures.map(({ message }) => message).join('\n');
       throw new HoldfastError('failed_precondition', text, { cause: failures[0] });
     }
+  }
+
+  async #loadServices(): Promise<[ProcessSpec, ServiceDefinition][]> {
+    const { local } = this.#plan;
+    const { folder, definitions } = this.#options;
+    const settings = this.#settings;
+    const { common, conflicting } = splitEnvVariablesByConflict(
+      local.map((spec) => configuredEnvVariables(spec, settings)),
+    );
+
+    // The environment overrides the config, so all services agree on a variable that it sets.
+    const shared = new Map(common);
+    for (const name of conflicting) {
+      const value = this.#options.environment[name];
+      if (value !== undefined) shared.set(name, value);
+    }
+
+    // A module may read `process.env` as it loads.
+    this.#unexport = exportToProcessEnv(shared);
+    const loaded: [ProcessSpec, ServiceDefinition][] = [];
+    for (const spec of local) {
+      loaded.push([spec, definitions?.get(spec.service) ?? (await loadServiceDefinition(spec, folder))]);
+    }
+
+    refuseUndeclaredVariables(
+      conflicting.filter((name) => !shared.has(name)),
+      loaded.map(([spec, definition]) => ({
+        definition,
+        configured: configuredEnvVariables(spec, settings),
+        variables: serviceEnvVariables(spec, settings),
+      })),
+    );
+    return loaded;
   }
 
   async #startService(spec: ProcessSpec, definition: ServiceDefinition): Promise<void> {
