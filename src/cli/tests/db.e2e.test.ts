@@ -68,6 +68,31 @@ it("lets a shared module read each service's own database variables", async () =
   expect(await folder.output('db', 'migrate')).toContain('b was migrated from version 0 to 2.');
 });
 
+it('loads a shared module again only if it has read the variables of one service', async () => {
+  const names = ['a', 'b', 'c', 'd'];
+  const services = Object.fromEntries(names.map((name) => [name, { module: `./${name}.ts` }]));
+  const folder = new TestFolder(`export default ${JSON.stringify({ services })};`);
+  onTestFinished(() => folder.close());
+  const both = JSON.stringify([first, second]);
+  folder.write(
+    'named.ts',
+    `import { env } from 'node:process';
+    export const migrations = ${both}.slice(0, env.HOLDFAST_SERVICE === 'a' ? 1 : 2);`,
+  );
+  // It gains a migration each time that a service imports it in the same process.
+  folder.write('counted.ts', 'export const migrations = [];');
+  for (const name of names) {
+    const isNamed = name < 'c';
+    const addition = isNamed ? '' : `migrations.push('CREATE TABLE ${name} (id {id})');`;
+    const service = `export default { name: '${name}', database: { migrations: [...migrations] } };`;
+    const shared = isNamed ? 'named' : 'counted';
+    folder.write(`${name}.ts`, `import { migrations } from './${shared}.ts'; ${addition} ${service}`);
+  }
+
+  const status = JSON.parse(await folder.output('db', 'status', '--json'));
+  expect(status.map(({ latest }) => latest)).toEqual([1, 2, 1, 2]);
+});
+
 it('keeps a variable that a module sets from the next service', async () => {
   const folder = new TestFolder(
     "export default { services: { a: { module: './a.ts' }, b: { module: './b.ts' } } };",
