@@ -13,7 +13,7 @@ const patterns = {
   ',': /^\+?(\d*|[1-9]\d{0,2}(?:[.\s'’]\d{3})+)(?:,(\d*))?(E[+-]\d+)?$/,
 } as const;
 
-/** Replaces full-width digits and signs, decomposed letters, and the dash of a whole price such as `199,-`. */
+/** Replaces full-width digits and signs, decomposed letters, and the dash of a price such as `199,-`. */
 function normalized(text: string): string {
   return text
     .normalize('NFC')

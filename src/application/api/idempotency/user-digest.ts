@@ -7,8 +7,8 @@ const refreshedClaims: ReadonlySet<string> = new Set(['iat', 'exp', 'nbf', 'jti'
 const isoDate = /^\d{4}-(0[1-9]|1[0-2])-[0-3]\d($|[T ]\d\d:\d\d)/;
 
 /**
- * Returns a digest of a user that stays the same when their token is refreshed, and when they are passed on as
- * JSON. Digests are stored, so a change to this function refuses the repeats of stored requests.
+ * Returns a digest of a user that stays the same when their token is refreshed, and when they are passed on
+ * as JSON. Digests are stored, so a change to this function refuses the repeats of stored requests.
  */
 export function userDigestOf(user: object): string {
   // An entity of an ORM may refer to itself, so each object is visited once.
