@@ -1,16 +1,9 @@
 import type { Clock } from '../../../foundation/host/index.ts';
-import type { SqlStatement } from '../engine.ts';
 import { limits } from '../limits.ts';
 
 /** Objects that came with PostgreSQL have lower ids. The simulator's functions stand in for such ones. */
 export const hasUserFunctionsSql = `EXISTS (SELECT FROM pg_proc WHERE oid >= 16384
   AND pronamespace IS DISTINCT FROM to_regnamespace('holdfast_sim'))`;
-
-export const userFunctionsQuery: SqlStatement = {
-  sql: `SELECT WHERE ${hasUserFunctionsSql}`,
-  parameters: [],
-  bookkeeping: 'ordinary',
-};
 
 const call = /[\w"]\(/;
 

@@ -91,7 +91,7 @@ it.each([
   [sql`SELECT id FROM t WHERE n < ${2 ** 40}`, /t.n meets a value/],
   [sql`SELECT n * ${1.5} FROM t`, /t.n meets a value/],
   [sql`SELECT id FROM t WHERE id = ${1} AND day = ${new Date(0)}`, /t.day meets a value/],
-  [sql`SELECT id FROM t WHERE at > ${'2024-01-01T00:00+02:00'}`, /t.at meets a value/],
+  [sql`SELECT id FROM t WHERE at > ${'2024-01-01'}`, /t.at meets a value/],
   [sql`SELECT ${5} AS five`, /selected parameter/],
   [sql`INSERT INTO keyed VALUES (${null})`, /keyed.key is a key/],
 ])('a parameter that behaves differently is warned about: %#', async (statement, warning) => {
