@@ -66,7 +66,7 @@ function templateShop() {
   return folder;
 }
 
-it('carries on a saga, a job and an event of the killed template shop, each with one effect', async () => {
+it.each(['', '?schema=public'])('gives the work of a killed shop one effect each %s', async (option) => {
   const shop = templateShop();
   const port = String(await freePort());
   const serve = async (env) => {
@@ -87,7 +87,7 @@ it('carries on a saga, a job and an event of the killed template shop, each with
   }
   await before.kill();
 
-  const env = await postgres();
+  const env = { DATABASE_URL: (await postgres()).DATABASE_URL + option };
   expect((await shop.start(['serve'], { PORT: port, ...env }).result()).code).toBe(1);
   const copy = await shop.start(['db', 'copy'], env).result();
   expect(copy).toMatchObject({
@@ -99,11 +99,34 @@ it('carries on a saga, a job and an event of the killed template shop, each with
   await serve(env);
   expect(await order('done')).toEqual(receipt);
   expect(await order('new')).toEqual({ payment: 5 });
-  for (const table of ['payments.charges', 'orders.orders', 'mail.mails', 'mail.thanks']) {
+  for (const own of ['payments.charges', 'orders.orders', 'mail.mails', 'mail.thanks']) {
+    const table = option === '' ? own : own.split('.')[1];
     const ids = async () =>
       (await askPostgres(`SELECT id FROM ${table} ORDER BY id`, env.DATABASE_URL)).map(({ id }) => id);
     await expect.poll(ids).toEqual(['done', 'event', 'job', 'new', 'saga']);
   }
+});
+
+it('moves the revocations of a gateway under up', async () => {
+  const project = new TestFolder(`export default {
+    services: { accounts: { module: './accounts.mjs' } }, gateway: { port: 0, auth: { service: 'accounts' } },
+    registry: { port: 0 }, collector: false, console: false };`);
+  onTestFinished(() => project.close());
+  project.write('accounts.mjs', "export default { name: 'accounts', http() {} };");
+  const up = await project.up();
+  await expect.poll(() => existsSync(join(project.data, 'places/gateway'))).toBe(true);
+  await project.output('down');
+  await up.exit;
+  {
+    using sqlite = new DatabaseSync(join(project.data, 'data/gateway/gateway.sqlite'));
+    sqlite.exec("INSERT INTO gateway_revocations VALUES (1, 'ada', 4000000000000)");
+  }
+
+  const env = await postgres();
+  expect(await project.start(['db', 'copy'], env).result()).toMatchObject({ code: 0 });
+  await project.up([], env);
+  const select = 'SELECT user_id FROM gateway.gateway_revocations';
+  expect(await askPostgres(select, env.DATABASE_URL)).toEqual([{ user_id: 'ada' }]);
 });
 
 async function usersAfterAdding(project, env, name) {
@@ -184,6 +207,20 @@ it.each([{}, { DATA_DIR: 'volume' }])(
     expect(await project.command('db copy', env)).toEqual(refuses(/has changed since/));
   },
 );
+
+it('ends a move that was interrupted after all rows were copied', async () => {
+  const project = new UsersProject();
+  const env = await postgres();
+  await usersAfterAdding(project, {}, 'ada');
+
+  const obstacle = project.write('.holdfast/data/.copied', 'a file in place of the folder');
+  expect(await project.command('db copy', env)).toEqual(refuses(/Repeat the command/));
+  expect(await project.command('serve')).toEqual(refuses(/it would now use SQLite/));
+  rmSync(obstacle);
+
+  expect((await project.command('db copy', env)).code).toBe(0);
+  expect(await usersAfterAdding(project, env, 'bob')).toEqual(['ada', 'bob']);
+});
 
 it('runs the commands of the guide as written', async () => {
   const guide = readFileSync(join(root, 'docs/guides/database.md'), 'utf8');

@@ -47,16 +47,25 @@ export async function copyDatabases(
     throw commandError(`${describeError(error)}\nNothing has moved: the data is still in SQLite.`);
   }
 
-  // The records change first, so that the two databases of a service are never both open to it.
-  for (const { record, file } of copies) record?.beginMove(file);
-  for (const { target, source } of copies) await target.finish(source.fingerprint);
   const root = dataHomeAt(dataFolder, dataDir).dataDir ?? join(dataFolder, 'data');
-  const wayBack = moveSourcesAside(copies, root);
-  for (const { record } of copies) record?.save();
+  const wayBack = await switchOver(copies, root).catch((error: unknown) => {
+    throw commandError(`${describeError(error)}\nAll rows are copied. Repeat the command to end the move.`);
+  });
 
   const option = dataFolder === resolve('.holdfast') ? '' : ` --data ${shellQuote(dataFolder)}`;
   printResult(copies, staying, [...wayBack, `npx holdfast db accept${option}`], out);
   return exitCodes.fine;
+}
+
+/** Closes SQLite to the services, and opens PostgreSQL. Resolves to the commands that move the files back. */
+async function switchOver(copies: readonly Copy[], root: string): Promise<string[]> {
+  // The records change first, so that the two databases of a service are never both open to it.
+  for (const { record, file } of copies) record?.beginMove(file);
+  for (const { target, source } of copies) await target.finish(source.fingerprint);
+
+  const wayBack = moveSourcesAside(copies, root);
+  for (const { record } of copies) record?.save();
+  return wayBack;
 }
 
 /** A copy that was killed as it ended has only to end. Throws if PostgreSQL has a copy of other data. */

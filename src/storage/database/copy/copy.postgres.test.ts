@@ -109,7 +109,10 @@ it('applies all of a folder that was written for PostgreSQL, and fires none of i
   });
   const rows = "(1, 2, '2030-01-31 09:00:00', 1.5), (2, 1, '2030-01-31T11:00+02:00', 100)";
   const url = await postgres();
-  await copy(await sqliteWith(old, `INSERT INTO people VALUES ${rows}`), url, rewritten);
+  // A built-in role stands for a database user who is no superuser.
+  await askPostgres(`GRANT CREATE ON DATABASE ${new URL(url).pathname.slice(1)} TO pg_monitor`, url);
+  const asUser = `${url}?options=-crole%3Dpg_monitor`;
+  await copy(await sqliteWith(old, `INSERT INTO people VALUES ${rows}`), asUser, rewritten);
 
   const seen = new Date('2030-01-31T09:00Z');
   expect(await askPostgres('SELECT seen, price FROM shop.people ORDER BY id', url)).toEqual([
