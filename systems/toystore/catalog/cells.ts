@@ -71,13 +71,13 @@ export function fieldOf(cell: Cell, schema: z.ZodType): unknown {
  */
 export function assertOneCurrency(prices: readonly Cell[], labels: readonly Cell[]): void {
   const ofPrices = prices.map((cell) => ({ cell, currency: currencyOf(cell.unit) }));
-  const ofLabels = labels.map((cell) => ({ cell, currency: currencyOf(cell.text) }));
+  const ofLabels = labels.map((cell) => ({ cell, currency: currencyOf(labelOf(cell)) }));
 
-  assertSameCurrency(
-    ofLabels.map(({ cell, currency }) => ({ cell, currency: currency ?? cell.text.toUpperCase() })),
-  );
+  assertSameCurrency(ofLabels.map(({ cell, currency }) => ({ cell, currency: currency ?? labelOf(cell) })));
   assertSameCurrency([...ofPrices, ...ofLabels]);
 }
+
+const labelOf = ({ text }: Cell): string => text.normalize('NFKC').toUpperCase().replace(/\.$/, '');
 
 function assertSameCurrency(cells: readonly { cell: Cell; currency: string | undefined }[]): void {
   const seen = new Set<string>();

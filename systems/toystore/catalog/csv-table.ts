@@ -54,11 +54,15 @@ export function readCsvTable(
 }
 
 /** Normalizes a column heading, so that `"Price ($)"` becomes `price`. */
-const headingOf = (cell: string): string => cell.replace(/\(.*\)|[^\p{L}\d]/gu, '').toLowerCase();
+const headingOf = (cell: string): string =>
+  cell
+    .normalize('NFKC')
+    .replace(/\(.*\)|[^\p{L}\d]/gu, '')
+    .toLowerCase();
 
 /** Returns all that `headingOf` leaves out and that can change the meaning of a number. */
 function unitInHeading(cell: string): string {
-  const additions = cell.match(/\(.*\)|[\p{Sc}%]/gu) ?? [];
+  const additions = cell.normalize('NFKC').match(/\(.*\)|[\p{Sc}%]/gu) ?? [];
   return additions.join(' ').replace(/^\(\s*(in )?|\s*\)$/gi, '');
 }
 

@@ -42,6 +42,7 @@ describe('the list of toys', () => {
     ['dollars under a heading in cents', 'name,price (cents),quantity\nPokémon,$1299.50,1000'],
     ['a currency as a code and as a sign', 'name,price (USD),quantity\nPokémon,$1299.50,1000'],
     ['remarks in headings', 'name,price (incl. VAT),quantity (available)\nPokémon,1299.5,1000'],
+    ['full-width brackets', 'name,price （cents）,quantity （available）\nPokémon,129950,1000'],
     ['a net price', 'name,Price (net),Quantity (in stock)\nPokémon,1299.5,1000'],
     [
       'a remark beside a unit',
@@ -63,6 +64,12 @@ describe('the list of toys', () => {
     const expected = [{ name: 'Pokémon', price: 1299.5, quantity: 1000 }];
     expect(read(text)).toEqual(expected);
     expect(parseProductsCsv(Buffer.from(`\ufeff${text}`, 'utf16le'), 'f')).toEqual(expected);
+  });
+
+  it('a currency column may spell one currency in several ways', () => {
+    expect(read(`${head},currency\nTux,1,1,SEK\nUno,1,1,sek.\nClue,1,1,ＳＥＫ\nLego,1,1,kr`)).toHaveLength(
+      4,
+    );
   });
 
   it('a dash stands for the decimals of a whole price', () => {
