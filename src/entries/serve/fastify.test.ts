@@ -89,6 +89,8 @@ describe('a guard by route', () => {
       app.get('/', () => 'home');
       app.get('/admin/:name', () => 'secret');
       app.get('/files/*', () => 'a file');
+      app.register(async (scope) => scope.get('/', () => 'secret'), { prefix: '/admin/all/reports' });
+      app.get('/admin/keys/:name', { constraints: { version: '1.0.0' } }, () => 'secret');
     },
   });
 
@@ -104,8 +106,8 @@ describe('a guard by route', () => {
     onTestFinished(() => app.close());
 
     const url = await app.listen({ host: '127.0.0.1', port: 0 });
-    return async (path, method = 'GET') => {
-      const { status, headers } = await fetch(url + path, { method });
+    return async (path, method = 'GET', sent = {}) => {
+      const { status, headers } = await fetch(url + path, { method, headers: sent });
       return `${status} ${headers.get('x-route')}`;
     };
   }
@@ -124,6 +126,23 @@ describe('a guard by route', () => {
     expect(await send('/elsewhere')).toBe('200 /*');
   });
 
+  it("is not avoided by a slash behind the root of a service's plugin", async () => {
+    const send = await start();
+
+    for (const path of ['/plain/admin/all/reports', '/plain/admin/all/reports/']) {
+      expect(await send(path)).toBe(`401 ${path}`);
+      expect(await send(path, 'HEAD')).toBe(`401 ${path}`);
+    }
+  });
+
+  it('is not avoided by a long value in a route that has a version', async () => {
+    const send = await start();
+    const get = (name) => send(`/plain/admin/keys/${name}`, 'GET', { 'accept-version': '1.x' });
+
+    expect(await get('ada')).toMatch(/^401 /);
+    expect(await get('a'.repeat(150))).toMatch(/^(404|414) /);
+  });
+
   it("is not avoided by a value beyond the server's maxParamLength", async () => {
     const long = 'a'.repeat(150);
     const send = await start();
@@ -136,7 +155,28 @@ describe('a guard by route', () => {
   });
 });
 
-it('refuses a prefix', async () => {
+it('is mounted in a scope whose prefix all its routes have', async () => {
+  const Hours = defineApi(
+    'hours',
+    { list: { http: 'GET /hours', output: z.string() } },
+    { prefix: '/api' },
+  );
+  const holdfast = await serveForTest([implement(Hours, { handlers: { list: () => 'open' } })]);
+  const guarded = async (scope) => {
+    scope.addHook(
+      'onRequest',
+      async (request, reply) => void reply.header('x-route', request.routeOptions.url),
+    );
+    await scope.register(holdfast.fastify);
+  };
+  const app = fastify().register(guarded, { prefix: '/api' });
+  onTestFinished(() => app.close());
+
+  const response = await fetch(`${await app.listen({ host: '127.0.0.1', port: 0 })}/api/hours`);
+  expect([await response.json(), response.headers.get('x-route')]).toEqual(['open', '/api/hours']);
+});
+
+it('refuses a prefix that a route lacks', async () => {
   const app = fastify().register((await serveForTest([office])).fastify, { prefix: '/api' });
   await expect(app.ready()).rejects.toThrow('cannot be registered under the prefix /api');
 });

@@ -12,6 +12,9 @@ interface MountedPath {
   readonly methods?: readonly string[] | undefined;
 }
 
+/** The health routes that Holdfast adds. Like its internal routes, they are left out under a prefix. */
+const healthPrefix = '/_services/';
+
 /** Numbers the constraints, so that one server can mount several sets of services. */
 let pluginCount = 0;
 
@@ -44,10 +47,15 @@ export function fastifyPluginOf(embedded: EmbeddedRequestListener): FastifyPlugi
   };
 
   return (scope, _options, done) => {
-    if (scope.prefix !== '' && scope.prefix !== '/') {
+    const { prefix } = scope;
+    const paths = [...ids].flatMap(([route, id]) =>
+      mountedPathsOf(embedded, route).map((path) => ({ id, ...path })),
+    );
+    const outside = paths.find(({ url }) => !isBelow(prefix, url) && !url.startsWith(healthPrefix));
+    if (outside !== undefined) {
       const text =
-        `Holdfast's plugin cannot be registered under the prefix ${scope.prefix}. Register it without one, ` +
-        'and give the prefix to defineApi, or to the routes of the config.';
+        `Holdfast's plugin cannot be registered under the prefix ${prefix}, which the route ${outside.url} ` +
+        'lacks. Give the prefix to defineApi, or to the routes of the config.';
       done(new HoldfastError('invalid_argument', text));
       return;
     }
@@ -58,9 +66,10 @@ export function fastifyPluginOf(embedded: EmbeddedRequestListener): FastifyPlugi
     scope.addContentTypeParser('*', (_request, _body, parsed) => parsed(null));
 
     const mount = (id: string, { url, methods }: MountedPath): void => {
+      const route = { url: url.slice(prefix.length), constraints: { [name]: id }, handler };
       for (const method of scope.supportedMethods.filter((each) => methods?.includes(each) ?? true)) {
         try {
-          scope.route({ method, url, constraints: { [name]: id }, exposeHeadRoute: false, handler });
+          scope.route({ ...route, method, exposeHeadRoute: false, prefixTrailingSlash: 'slash' });
         } catch (error) {
           // The server's options decide which paths are the same, as `/a` and `/a/` may be.
           if ((error as NodeJS.ErrnoException).code !== 'FST_ERR_DUPLICATED_ROUTE') throw error;
@@ -68,12 +77,15 @@ export function fastifyPluginOf(embedded: EmbeddedRequestListener): FastifyPlugi
       }
     };
 
-    mount(internalId, { url: `${internalPrefix}*` });
-    for (const [route, id] of ids) {
-      for (const path of mountedPathsOf(embedded, route)) mount(id, path);
+    for (const { id, ...path } of [{ id: internalId, url: `${internalPrefix}*` }, ...paths]) {
+      if (isBelow(prefix, path.url)) mount(id, path);
     }
     done();
   };
+}
+
+function isBelow(prefix: string, url: string): boolean {
+  return url === prefix || url.startsWith(prefix.endsWith('/') ? prefix : `${prefix}/`);
 }
 
 /** A route with a prefix has the paths of its service, if that runs here, and a wildcard for the rest. */
@@ -84,7 +96,7 @@ function mountedPathsOf(embedded: EmbeddedRequestListener, route: EmbeddedRoute)
   if (route.path) return [{ url: prefix + route.path, methods }];
 
   const stripped = route.keepPrefix ? '' : prefix;
-  const ofService = (embedded.localServiceOf(route)?.routeIndex?.routes ?? [])
+  const ofService = (embedded.localServiceOf(route)?.routeIndex?.routes() ?? [])
     .map((each) => ({ ...each, url: stripped + each.url }))
     .filter(({ url }) => url.startsWith(`${prefix}/`));
   return [...ofService, { url: prefix || '/', methods }, { url: `${prefix}/*`, methods }];
@@ -99,7 +111,7 @@ function hasMissedServiceRoute(embedded: EmbeddedRequestListener, request: Fasti
   if (found === undefined || found.route.path) return false;
 
   const index = embedded.localServiceOf(found.route)?.routeIndex;
-  const names = index?.parametersOf(request.method, found.path) ?? [];
+  const names = index?.parametersOf(request.method, found.path, request.headers) ?? [];
   return names.some((each) => each !== '*' && !Object.hasOwn(request.params as object, each));
 }
 
