@@ -15,7 +15,12 @@ export interface StateInParts {
   /** The state, without the contents that its parts have. */
   readonly root: unknown;
   readonly parts: readonly StatePart[];
+  /** The objects to lock again, if there are any. 0.11.0 ignores them. */
+  readonly locked?: Partial<Record<Lock, readonly object[]>>;
 }
+
+/** The function of `Object` that has locked an object. */
+type Lock = 'freeze' | 'seal' | 'preventExtensions';
 
 const noEntries: StatePart['entries'] = [];
 
@@ -25,7 +30,7 @@ const noEntries: StatePart['entries'] = [];
  */
 export function disassembleState(
   state: unknown,
-  { cuts, aboveCuts, dictionaries }: StateInspection,
+  { cuts, aboveCuts, dictionaries, locked }: StateInspection,
 ): StateInParts {
   const copies = new Map<unknown, object>();
   if (cuts.size > 0) for (const source of aboveCuts) copies.set(source, emptyLike(source));
@@ -43,16 +48,31 @@ export function disassembleState(
 
   for (const dictionary of dictionaries)
     parts.push({ shell: standInFor(dictionary), isDictionary: true, entries: noEntries });
-  return { root: standInFor(state), parts };
+
+  const root = standInFor(state);
+  if (locked.size === 0) return { root, parts };
+
+  const byLock: Record<Lock, object[]> = { freeze: [], seal: [], preventExtensions: [] };
+  for (const source of locked) byLock[lockOf(source)].push(standInFor(source));
+  return { root, parts, locked: byLock };
 }
 
 /** Fills the shells, and returns the state. */
-export function assembleState({ root, parts }: StateInParts): unknown {
+export function assembleState({ root, parts, locked = {} }: StateInParts): unknown {
   for (const { shell, isDictionary, entries } of parts) {
     if (isDictionary) Object.setPrototypeOf(shell, null);
     for (const [key, value] of entries) add(shell, key, value);
   }
+
+  for (const object of locked.freeze ?? []) Object.freeze(object);
+  for (const object of locked.seal ?? []) Object.seal(object);
+  for (const object of locked.preventExtensions ?? []) Object.preventExtensions(object);
   return root;
+}
+
+function lockOf(object: object): Lock {
+  if (Object.isFrozen(object)) return 'freeze';
+  return Object.isSealed(object) ? 'seal' : 'preventExtensions';
 }
 
 function add(container: object, key: unknown, value: unknown): void {

@@ -84,3 +84,27 @@ it('keeps one small object that every level of a deep list holds', () => {
   const state = { early: { shared }, list };
   assert.deepEqual(shapeOf(restored(state)), shapeOf(state));
 });
+
+it.each(['freeze', 'seal', 'preventExtensions'])('keeps what Object.%s has locked', (lock) => {
+  const locksOf = (object) => [
+    Object.isFrozen(object),
+    Object.isSealed(object),
+    Object.isExtensible(object),
+  ];
+  const objectsOf = ({ list, ...others }) => {
+    const objects = Object.values(others);
+    for (let node = list; node !== null; node = node.next) objects.push(node);
+    return objects;
+  };
+  const state = {
+    open: { total: 1 },
+    closed: Object[lock]({ total: 1 }),
+    rows: Object[lock]([1]),
+    groups: Object[lock](Object.groupBy(['a'], String)),
+    list: Array.from({ length: 500 }).reduce((next) => Object[lock]({ next }), null),
+  };
+
+  const copy = restored(state);
+  assert.deepEqual(copy, state);
+  expect(objectsOf(copy).map(locksOf)).toEqual(objectsOf(state).map(locksOf));
+});

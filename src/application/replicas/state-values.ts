@@ -9,7 +9,7 @@ const containerPrototypes: ReadonlySet<unknown> = new Set(
 const leafPrototypes: ReadonlySet<unknown> = new Set(
   [
     ...[Date, RegExp, ArrayBuffer, DataView, Buffer],
-    ...[Int8Array, Int16Array, Int32Array, BigInt64Array, Float32Array, Float64Array],
+    ...[Int8Array, Int16Array, Int32Array, BigInt64Array, Float16Array, Float32Array, Float64Array],
     ...[Uint8Array, Uint8ClampedArray, Uint16Array, Uint32Array, BigUint64Array],
   ].map(({ prototype }) => prototype),
 );
