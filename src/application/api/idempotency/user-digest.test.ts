@@ -30,6 +30,7 @@ describe('the digest of a user', () => {
 
   it.each([
     ['a nested field', (n) => ({ claims: { organization: { id: n } } })],
+    ['a text that only begins with a date', (n) => ({ organization: `2026-03-01 10:00 fair ${n}` })],
     ['a bigint', (n) => ({ organization: BigInt(n) })],
     ['a Set', (n) => ({ organizations: new Set([n]) })],
     ['a Map', (n) => ({ roles: new Map([[n, 'clerk']]) })],
@@ -39,6 +40,30 @@ describe('the digest of a user', () => {
     expect(userDigestOf(userIn(0))).toBe(userDigestOf(userIn(0)));
     expect(userDigestOf(userIn(0))).not.toBe(userDigestOf(userIn(1)));
   });
+
+  it('tells organizations apart by a getter of a private field', () => {
+    class Session {
+      id = 'ada';
+      #organization;
+      constructor(organization) {
+        this.#organization = organization;
+      }
+      get organization() {
+        return this.#organization;
+      }
+      get orders() {
+        throw new Error('not loaded');
+      }
+    }
+
+    expect(userDigestOf(new Session('acme'))).toBe(userDigestOf(acme));
+    expect(userDigestOf(new Session('globex'))).toBe(userDigestOf(globex));
+  });
+
+  it.each(['2026-03-01', '2026-03-01 10:00:00.123+01', '2026-03-01T10:00:00+01:00[Europe/Berlin]'])(
+    'ignores the date %s',
+    (seen) => expect(userDigestOf({ ...acme, seen })).toBe(userDigestOf(acme)),
+  );
 });
 
 describe('a repeated key', () => {
