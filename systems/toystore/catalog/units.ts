@@ -55,9 +55,19 @@ export function currencyOf(unit: string): string | undefined {
   return currencyWords.get(unit.normalize('NFC').toLowerCase().replace(/[s.]$/, ''));
 }
 
-/** Whether two currencies can be the same, as `$` and `USD` can. */
+/** Whether two currencies can be the same, as `$`, `US$` and `USD` can. */
 export function canBeSameCurrency(one: string, other: string): boolean {
-  return one === other || one === signOf(other) || other === signOf(one);
+  return one === other || isSignOf(one, other) || isSignOf(other, one);
+}
+
+/** The letters in front of a sign name the country, as the first two of a code do. */
+function isSignOf(sign: string, currency: string): boolean {
+  if (sign === signOf(currency)) return true;
+
+  const bare = currencySign.exec(sign)?.[1];
+  return (
+    bare !== undefined && bare === signOf(currency) && currency.startsWith(sign.slice(0, -bare.length))
+  );
 }
 
 function signOf(currency: string): string | undefined {
