@@ -2,12 +2,14 @@ import basicAuth from '@fastify/basic-auth';
 import rateLimit from '@fastify/rate-limit';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { defineService, startService } from '../index.ts';
 
-async function start(http) {
+async function start(http, log) {
   const service = await startService(defineService({ name: 'site', http }), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },
+    log,
   });
   onTestFinished(() => service.drain(100));
   return (path, headers) => fetch(service.address + path, { headers });
@@ -76,4 +78,14 @@ it('a handler behind a hook does not pass on the status of an SDK', async () => 
   });
 
   expect([(await get('/thrown')).status, (await get('/sent')).status]).toEqual([500, 500]);
+});
+
+it('the message that a client does not get is logged at the level debug', async () => {
+  const lines = [];
+  const log = createLogger({ format: 'text', level: 'debug', write: (line) => lines.push(line) });
+  const onRequest = () => Promise.reject(errorWith({ statusCode: 401 }));
+  const get = await start((app) => void app.get('/page', { onRequest }, () => 'a page'), log);
+
+  expect((await get('/page')).status).toBe(401);
+  expect(lines.join('')).toContain('key 4242');
 });

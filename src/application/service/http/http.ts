@@ -141,9 +141,10 @@ function responseTo(error: unknown, reply: FastifyReply, { log }: FastifyAppOpti
   // Plugins refuse a request by throwing a 4xx in a hook. An SDK in a hook may do so too, so the message
   // stays hidden.
   const status = hasHandlerStarted(reply.raw) ? undefined : hiddenStatusOf(error);
-  if (status !== undefined) return refusal(status, STATUS_CODES[status] ?? 'The request was refused.');
+  if (status === undefined) return toErrorResponse(error, log);
 
-  return toErrorResponse(error, log);
+  log.debug('a hook refused a request', { endpoint: endpointOf(reply.request), error });
+  return refusal(status, STATUS_CODES[status] ?? 'The request was refused.');
 }
 
 /**
