@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chownSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, PostgresCluster, startPgBouncer } from '../testing/postgres/index.ts';
 
@@ -135,4 +135,10 @@ it('TLS is preferred without sslmode, and channel_binding=require is enforced', 
   ]) {
     await expect(isEncrypted(user, `channel_binding=require${more}`)).rejects.toThrow('SCRAM-SHA-256-PLUS');
   }
+
+  vi.stubEnv('PGCHANNELBINDING', 'require');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await isEncrypted('bound')).toBe(true);
+  await expect(isEncrypted('clear')).rejects.toThrow('SCRAM-SHA-256-PLUS');
+  expect(await isEncrypted('clear', 'channel_binding=prefer')).toBe(true);
 });
