@@ -1,4 +1,5 @@
-import { type Database, openDatabase, sql } from 'holdfast/database';
+import path from 'node:path';
+import { type Database, type DatabasePlace, openDatabase, sql } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { Meter } from 'holdfast/telemetry';
 import { type IsolationLevel, Kysely, PostgresDialect } from 'kysely';
@@ -22,6 +23,7 @@ const clients = 8;
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 7);
 const roundMs = 1_500;
 const bareName = 'Kysely on pg';
+const releasedName = 'the release in BASELINE';
 
 const migrations = [
   'CREATE TABLE accounts (id INTEGER PRIMARY KEY, name TEXT NOT NULL, balance INTEGER NOT NULL)',
@@ -53,6 +55,7 @@ export async function benchDatabase(): Promise<void> {
     new Kysely({ dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }) });
   const [bare, bareReplica] = [bareOn(cluster.primary.url), bareOn(cluster.replicas[0]?.url)];
   let db: Database<Tables> | undefined;
+  let released: Database<Tables> | undefined;
   try {
     const host = nodeHost({ faultsAllowed: false });
     db = await openDatabase<Tables>(cluster.place, {
@@ -60,21 +63,38 @@ export async function benchDatabase(): Promise<void> {
       meter: new Meter(),
       schema: { owner: 'bench', migrations },
     });
-    const reads = await compare({ [bareName]: read(bare), holdfast: read(db) });
+    released = await openReleased(cluster.place);
+
+    const withReleased = (operationOf: (on: Database<Tables>) => Operation): Record<string, Operation> =>
+      released === undefined ? {} : { [releasedName]: operationOf(released) };
+    const readers = { [bareName]: read(bare), holdfast: read(db), ...withReleased(read) };
+    const writers = { [bareName]: write(bare), holdfast: write(db), ...withReleased(write) };
+
+    const reads = await compare(readers);
     const replicaReads = await compare({
       [bareName]: read(bareReplica),
       'holdfast, fresh': read(db.replica()),
       'holdfast, at most 5 s stale': read(db.replica({ stalenessMsMax: 5_000 })),
+      ...withReleased((on) => read(on.replica())),
     });
-    const writes = await compare({
-      [bareName]: write(bare),
-      holdfast: write(db),
-      'holdfast, read committed': write(db, 'read committed'),
-    });
+    const writes = await compare({ ...writers, 'holdfast, read committed': write(db, 'read committed') });
+
+    await sql`CREATE FUNCTION one() RETURNS integer RETURN 1`.execute(db);
+    const resetReads = await compare(readers);
+    const resetWrites = await compare(writers);
+
     writeBenchmarkReport('database', [
       { title: 'Point read on the primary', lines: formatThroughputTable(reads, bareName) },
       { title: 'Small write transaction', lines: formatThroughputTable(writes, bareName) },
       { title: 'Point read on replicas', lines: formatThroughputTable(replicaReads, bareName) },
+      {
+        title: 'Point read, with a function in the database',
+        lines: formatThroughputTable(resetReads, bareName),
+      },
+      {
+        title: 'Small write transaction, with a function in the database',
+        lines: formatThroughputTable(resetWrites, bareName),
+      },
       {
         title: 'Summary',
         lines: [costFigure('a point read', reads), costFigure('a write transaction', writes)],
@@ -82,9 +102,19 @@ export async function benchDatabase(): Promise<void> {
       { title: 'Method', lines: method },
     ]);
   } finally {
-    await Promise.all([db?.destroy(), bare.destroy(), bareReplica.destroy()]);
+    await Promise.all([db?.destroy(), released?.destroy(), bare.destroy(), bareReplica.destroy()]);
     await cluster.remove();
   }
+}
+
+async function openReleased(place: DatabasePlace): Promise<Database<Tables> | undefined> {
+  const root = process.env.BASELINE;
+  if (root === undefined) return undefined;
+
+  const load = (name: string) => import(path.resolve(root, 'src', name, 'index.ts'));
+  const { openDatabase: open } = await load('storage/database');
+  const { Meter: ReleasedMeter } = await load('foundation/telemetry');
+  return open(place, { host: nodeHost({ faultsAllowed: false }), meter: new ReleasedMeter() });
 }
 
 const method = [
@@ -93,7 +123,8 @@ const method = [
   "machine, with one synchronous replica and without fsync. CPU time is the client's alone.",
   "Holdfast records metrics. The transaction is an UPDATE and an INSERT, at each side's default isolation",
   'level: read committed for Kysely, serializable for Holdfast. For replica reads, bare Kysely reads one',
-  'replica with no guarantee of freshness, and nothing writes meanwhile.',
+  'replica with no guarantee of freshness, and nothing writes meanwhile. Once the database has a function of',
+  "the user's, Holdfast resets each session after its use. `BASELINE` adds an earlier release's checkout.",
 ];
 
 function costFigure(what: string, measured: readonly ThroughputSummaryRow[]): string {
