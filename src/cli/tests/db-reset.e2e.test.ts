@@ -26,7 +26,7 @@ it('watch mode names an edited migration once, refreshes types, and goes on afte
   const onPostgres = folder.start(['db', 'reset'], { DATABASE_URL: 'postgres://127.0.0.1:1/none' });
   expect([(await onPostgres.exit).code, onPostgres.err]).toEqual([
     1,
-    expect.stringMatching(/only for local/),
+    expect.stringMatching(/only for the local databases/),
   ]);
   expect(await folder.run('db', 'reset', 'notes')).toMatchObject({ code: 0, err: '' });
   expect((await folder.row('notes-1')).state).toBe('ready');

@@ -157,7 +157,8 @@ function run(
     child.on('error', () => resolve({ message, error: undefined }));
     child.on('close', (code) => {
       const [first = ''] = output.split(/\n\s+at |\nNode\.js v/);
-      const error = first.replace(/^node:.*\n.*\n.*\n/, '').trim() || 'The check did not finish.';
+      // Node first quotes the lines of its own code that have thrown the error again.
+      const error = first.replace(/^(node:.*\n.*\n.*\n)+/, '').trim() || 'The check did not finish.';
       resolve({ message, error: code === 0 ? undefined : error });
     });
   });
