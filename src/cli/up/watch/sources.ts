@@ -158,7 +158,7 @@ function run(
     child.on('close', (code) => {
       const [first = ''] = output.split(/\n\s+at |\nNode\.js v/);
       // Node first quotes the lines of its own code that have thrown the error again.
-      const error = first.replace(/^(node:.*\n.*\n.*\n)+/, '').trim() || 'The check did not finish.';
+      const error = first.replace(/^(\s*node:.*\n.*\n.*\n)+/, '').trim() || 'The check did not finish.';
       resolve({ message, error: code === 0 ? undefined : error });
     });
   });
