@@ -40,6 +40,18 @@ describe('a computed NUMERIC on PostgreSQL', () => {
     ['sum(price * extract(minute FROM took)) FROM t', exact],
     ['round(stddev_pop(n), 2) FROM t', 0],
     ['div(sum(n), 2) FROM t', 1],
+    ['sum(price * ceil(n / 60.0)) FROM t', exact],
+    ['trim_scale(price * power(1.0, n)) FROM t', exact],
+    ['trim_scale(price * 1.0 ^ n) FROM t', exact],
+    ['sum(price) * sign(avg(n)) FROM t', exact],
+    ['price * round(extract(minute FROM took)) FROM t', exact],
+    ['ceil(n / 60.0) FROM t ORDER BY ceil', 1],
+    ['sqrt(sum(n) ^ 2) FROM t', 2],
+    ['round(extract(epoch FROM took)) FROM t', 60],
+    ['sum(ceil(extract(epoch FROM took) / 7)) FROM t', 9],
+    ['floor(extract(epoch FROM took)), sum(n) FROM t GROUP BY took', '60'],
+    ['sum(n) * 1e3 / 100. FROM t', 20],
+    ['sum(x) FROM (SELECT n FROM t) AS log (x)', 2],
   ])('SELECT %s is %j, also in a transaction', async (select, expected) => {
     const firstValueOf = async (on, text) => Object.values((await selectRows(on, text))[0])[0];
 
@@ -85,6 +97,7 @@ it.each([
   'SELECT max(DISTINCT at) AS last FROM t HAVING count(*) > 0',
   'SELECT max(at) AS last FROM t GROUP BY 1 + 1 HAVING max(at) IN (SELECT min(at) FROM t HAVING 1)',
   'SELECT coalesce(coalesce(coalesce(coalesce(max((at)), 1), 2), 3), 4) /* max( */ AS last FROM t',
+  'SELECT coalesce(at, NULL) AS last FROM t ORDER BY max(0, rowid), min(10, rowid)',
   'UPDATE t SET at = at RETURNING coalesce(at, NULL) AS last',
 ])('gives a Date on SQLite for %s', async (select) => {
   const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
@@ -103,4 +116,15 @@ it('does not give the type of a column on SQLite to another value that is comput
 
   const select = 'SELECT max(length(at)) AS at, max(paid) + 1 AS paid FROM t';
   expect(await selectRows(db, select)).toEqual([{ at: 24, paid: 2 }]);
+});
+
+it('leaves a fallback of another type on SQLite as it is', async () => {
+  const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
+    'CREATE TABLE t (at {timestamp}, paid {boolean}, tags {json}, scan {bytes})',
+    'INSERT INTO t DEFAULT VALUES',
+  ]);
+
+  const select = `SELECT coalesce(at, 'never') at, coalesce(max(at), 0) last, coalesce(paid, -1) paid,
+    coalesce(tags, 'none') tags, coalesce(scan, 0) scan FROM t`;
+  expect(await selectRows(db, select)).toEqual([{ at: 'never', last: 0, paid: -1, tags: 'none', scan: 0 }]);
 });

@@ -71,6 +71,31 @@ export const sqliteDecoders: ReadonlyMap<string, (stored: unknown) => unknown> =
   [columnTypePlaceholders.bytes.sqlite, (stored: unknown) => Buffer.from(stored as Uint8Array)],
 ]);
 
+/** Like `sqliteDecoders`, but a value of another kind stays as it is, as in `coalesce(at, 'never')`. */
+export const sqliteDecodersOfAnyValue: typeof sqliteDecoders = new Map([
+  [
+    columnTypePlaceholders.timestamp.sqlite,
+    (value: unknown) => (/^\d{4}-\d\d/.test(String(value)) ? decodeTimestamp(value) : value),
+  ],
+  [
+    columnTypePlaceholders.boolean.sqlite,
+    (value: unknown) => (value === 0 || value === 1 ? value === 1 : value),
+  ],
+  [columnTypePlaceholders.json.sqlite, parseIfJson],
+  [
+    columnTypePlaceholders.bytes.sqlite,
+    (value: unknown) => (typeof value === 'number' ? value : Buffer.from(value as Uint8Array)),
+  ],
+]);
+
+function parseIfJson(value: unknown): unknown {
+  try {
+    return JSON.parse(String(value));
+  } catch {
+    return value;
+  }
+}
+
 /** SQLite's own functions write UTC without a zone, which `Date` would take for local time. */
 function decodeTimestamp(stored: unknown): unknown {
   return new Date(String(stored).replace(/^(\S+) ([\d:.]+)$/, '$1T$2Z'));
