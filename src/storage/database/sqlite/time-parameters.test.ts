@@ -21,6 +21,8 @@ it.each([
   ['DELETE FROM codes WHERE "at" < ?', midnight],
   ['SELECT n FROM codes c WHERE n = ? AND ?>=c.at', 1, midnight.toTemporalInstant()],
   ['SELECT n FROM codes WHERE at BETWEEN ? AND ?', '2030', midnight],
+  ["SELECT n FROM codes WHERE at BETWEEN date('now', '-1 day') AND ?", midnight],
+  ['SELECT n FROM codes WHERE (at, n) > (?, ?)', midnight, 1],
   ["SELECT '?' FROM codes WHERE n = ?2 AND at = ?1", midnight, 1],
   ['UPDATE invoices SET at = ? WHERE n IN (SELECT n FROM codes WHERE at > ?)', null, midnight],
 ])("refuses a Date against SQLite's format in %s", async (text, ...parameters) => {
@@ -55,6 +57,7 @@ it.each([
   ['SELECT n FROM invoices WHERE at >= ?', '2030-02-01'],
   ['SELECT n FROM invoices WHERE at = ?', midnight.toISOString()],
   ['SELECT n FROM invoices WHERE datetime(at) = datetime(?)', '2030-02-01T00:00:00Z'],
+  ["SELECT n FROM invoices WHERE at = ? || ':00.000Z'", '2030-02-01T00:00'],
   ['SELECT n FROM invoices WHERE datetime(at) = ?', '2030-02-01 00:00:00'],
   ['SELECT n FROM codes WHERE datetime(at) > datetime(?)', midnight],
   ['SELECT n FROM codes WHERE at > datetime(?)', midnight],

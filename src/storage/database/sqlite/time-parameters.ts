@@ -144,8 +144,13 @@ export class TimeParameterGuard {
   }
 }
 
-const besideOperator =
-  /(?<=([<>=]|\bis( not)?|\bbetween|\bbetween \S+ and) ?)\?|\?\d* ?([<>=]|!=|(is|(not )?between)\b)/y;
+const afterOperator = /(?<=([<>=]( ?\()?|\bis( not)?|\bbetween( ((?! and ).){1,100} and)?) ?)\?/;
+const beforeOperator = /\?\d* ?([<>=]|!=|(is|(not )?between)\b)/;
+const notConcatenated = /(?<!\|\| ?)(?!\?\d* ?\|\|)/;
+const besideOperator = new RegExp(
+  `${notConcatenated.source}(${afterOperator.source}|${beforeOperator.source})`,
+  'y',
+);
 
 /** Returns the offsets in the outline of each parameter that stands beside a comparison's operator. */
 function comparedParametersOf(outline: string): Map<number, number[]> {
