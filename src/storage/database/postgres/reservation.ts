@@ -67,7 +67,9 @@ export class ReservedConnection {
   }
 
   /** Closes the connection, so that the session's state reaches no other caller. */
-  close(): void {
+  async close(): Promise<void> {
+    // A pooler keeps the session for other clients.
+    if (this.#connection.isProxied && this.#endedBy === undefined) await this.#connection.resetSession();
     this.#end(new Error('The reserved connection was used after its callback had ended.'));
   }
 

@@ -4,10 +4,14 @@ import { freePort } from '../../../../foundation/ports/index.ts';
 import type { TestPlace } from '../place.ts';
 import { createPostgresTempFolder, startPostgresProgram, stopPostgresProgram } from './programs.ts';
 
-/** Starts PgBouncer in front of a database. Apart from addresses and `settings`, it keeps its defaults. */
+/**
+ * Starts PgBouncer in front of a database. Apart from addresses, `settings` and the `parameters` of its
+ * connections to the server, it keeps its defaults.
+ */
 export async function startPgBouncer(
   databaseUrl: string,
   settings: readonly string[] = [],
+  parameters = '',
 ): Promise<TestPlace> {
   const folder = await createPostgresTempFolder();
   const port = await freePort();
@@ -17,7 +21,7 @@ export async function startPgBouncer(
   await writeFile(users, `"${url.username}" "${url.password || (process.env.PGPASSWORD ?? '')}"\n`);
   const lines = [
     '[databases]',
-    `* = host=${url.hostname} port=${url.port}`,
+    `* = host=${url.hostname} port=${url.port} ${parameters}`,
     '[pgbouncer]',
     ...['listen_addr = 127.0.0.1', `listen_port = ${port}`, 'unix_socket_dir ='],
     ...['auth_type = trust', `auth_file = ${users}`],
