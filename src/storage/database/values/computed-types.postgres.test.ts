@@ -50,6 +50,8 @@ describe('a computed NUMERIC on PostgreSQL', () => {
     ['round(extract(epoch FROM took)) FROM t', 60],
     ['sum(ceil(extract(epoch FROM took) / 7)) FROM t', 9],
     ['floor(extract(epoch FROM took)), sum(n) FROM t GROUP BY took', '60'],
+    ["coalesce(avg(n), '0.0') FROM t HAVING avg(n) > '1.5'", 2],
+    ["sum(n) * '0.5'::numeric FROM t", '1.0'],
     ['sum(n) * 1e3 / 100. FROM t', 20],
     ['sum(x) FROM (SELECT n FROM t) AS log (x)', 2],
   ])('SELECT %s is %j, also in a transaction', async (select, expected) => {
