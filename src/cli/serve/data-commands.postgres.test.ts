@@ -12,7 +12,10 @@ const refuses = (pattern) => ({ code: 1, text: expect.stringMatching(pattern) })
 function expectations(way, database) {
   const attaches = (pattern) =>
     way === 'run' ? refuses(/holdfast run .* runs here.*HOLDFAST_REGISTRY/) : works(pattern);
-  const lacks = database === 'SQLite' ? '\n$' : ' It lacks the databases of staff .PostgreSQL., forum';
+  const backup =
+    database === 'SQLite'
+      ? /^Wrote and verified.*a backup of \S+\n$/
+      : /^a.tgz is incomplete.* staff .PostgreSQL., forum.*Wrote and verified.*the other files/;
   return {
     ps: attaches(/forum.*ready/),
     'jobs ls': attaches(/No service has jobs/),
@@ -21,7 +24,7 @@ function expectations(way, database) {
     console: way === 'up' ? refuses(/has no console/) : attaches(/^http:..localhost:\d+.\?token=/),
     'db status forum': works(/1 \(up to date\)/),
     'db migrate forum': works(/forum is up to date/),
-    'backup a.tgz': works(new RegExp(`^Wrote and verified.*a backup of \\S+${lacks}`)),
+    'backup a.tgz': works(backup),
     'restore a.tgz --yes': refuses(/holdfast (up|serve|run) .* is using .*\nNothing was changed/),
   };
 }
