@@ -208,18 +208,80 @@ it.each([{}, { DATA_DIR: 'volume' }])(
   },
 );
 
-it('ends a move that was interrupted after all rows were copied', async () => {
-  const project = new UsersProject();
-  const env = await postgres();
-  await usersAfterAdding(project, {}, 'ada');
-
+async function interruptLastStep(project, env) {
   const obstacle = project.write('.holdfast/data/.copied', 'a file in place of the folder');
   expect(await project.command('db copy', env)).toEqual(refuses(/Repeat the command/));
-  expect(await project.command('serve')).toEqual(refuses(/it would now use SQLite/));
   rmSync(obstacle);
+}
+
+it('ends a move that was interrupted after all rows were copied, but not in an older copy', async () => {
+  const project = new UsersProject();
+  const [env, rehearsal] = [await postgres(), await postgres()];
+  await usersAfterAdding(project, {}, 'ada');
+  cpSync(project.data, join(project.path, 'rehearsal'), { recursive: true });
+  expect((await project.command('db copy --data rehearsal', rehearsal)).code).toBe(0);
+  await usersAfterAdding(project, {}, 'bob');
+
+  await interruptLastStep(project, env);
+  for (const variables of [{}, env])
+    expect(await project.command('serve', variables)).toEqual(refuses(/was interrupted.*db copy again/));
+  expect(await project.command('db copy', rehearsal)).toEqual(refuses(/has an earlier copy/));
 
   expect((await project.command('db copy', env)).code).toBe(0);
-  expect(await usersAfterAdding(project, env, 'bob')).toEqual(['ada', 'bob']);
+  expect(await usersAfterAdding(project, env, 'cy')).toEqual(['ada', 'bob', 'cy']);
+});
+
+it('goes on with SQLite after an interrupted move and db accept', async () => {
+  const project = new UsersProject();
+  await usersAfterAdding(project, {}, 'ada');
+  await interruptLastStep(project, await postgres());
+
+  await project.command('db accept');
+  expect(await usersAfterAdding(project, {}, 'bob')).toEqual(['ada', 'bob']);
+});
+
+it('does not take the real files in a rehearsal that has kept DATA_DIR', async () => {
+  const project = new UsersProject();
+  const local = { DATA_DIR: 'volume' };
+  await usersAfterAdding(project, local, 'ada');
+
+  const copy = await project.command('db copy --data rehearsal', { ...local, ...(await postgres()) });
+  expect(copy).toEqual(refuses(/staff.sqlite without --data too/));
+  expect(await usersAfterAdding(project, local, 'bob')).toEqual(['ada', 'bob']);
+});
+
+it('moves a DATABASE_FILE that has the tables of one service and of serve', async () => {
+  const project = new UsersProject();
+  project.write('plain.js', "export default { name: 'plain', http() {} };");
+  project.write(
+    'holdfast.config.ts',
+    `export default { services: { staff: { module: './users.js' }, plain: { module: './plain.js' } },
+      gateway: { auth: { service: 'plain' } } };`,
+  );
+  const local = { DATABASE_FILE: join(project.path, 'app.db') };
+  const served = project.start(['serve'], { ...local, HOST: '127.0.0.1', PORT: String(await freePort()) });
+  await served.sees(/listening/);
+  await served.kill();
+  {
+    using sqlite = new DatabaseSync(local.DATABASE_FILE);
+    sqlite.exec("INSERT INTO users VALUES ('ada'); INSERT INTO holdfast_revocations VALUES (1, 'bob', 9)");
+  }
+
+  const env = await postgres();
+  const copy = await project.command('db copy', { ...local, ...env });
+  expect(copy.code, copy.text).toBe(0);
+  expect(copy.text.match(/^ {2}mv /gm)).toHaveLength(1);
+  const select = 'SELECT name, user_id FROM staff.users, holdfast.holdfast_revocations';
+  expect(await askPostgres(select, env.DATABASE_URL)).toEqual([{ name: 'ada', user_id: 'bob' }]);
+});
+
+it('refuses a file that two services share', async () => {
+  const project = new UsersProject();
+  const local = { DATABASE_FILE: join(project.path, 'app.db') };
+  await usersAfterAdding(project, local, 'ada');
+
+  const copy = await project.command('db copy', { ...local, ...(await postgres()) });
+  expect(copy).toEqual(refuses(/staff, forum share .*app.db/));
 });
 
 it('runs the commands of the guide as written', async () => {

@@ -1,4 +1,8 @@
-export { coordinationMigrationOwner, coordinationMigrations } from './coordination-tables.ts';
+export {
+  coordinationMigrationOwner,
+  coordinationMigrations,
+  coordinationTableNames,
+} from './coordination-tables.ts';
 export { fastifyPluginOf } from './fastify-plugin.ts';
 export { EmbeddedRequestListener } from './listener.ts';
 export { MultiServiceProcess } from './process.ts';

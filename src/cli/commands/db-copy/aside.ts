@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { shellQuote } from '../../../foundation/std/index.ts';
 import { copiedFolderName, realPathOf } from '../../../storage/data-folder/index.ts';
-import type { OpenMove } from './targets.ts';
+import type { OpenMove } from './sources.ts';
 
 /**
  * Moves each SQLite file into a folder that backups leave out, and returns the commands that move it back.
@@ -10,8 +10,9 @@ import type { OpenMove } from './targets.ts';
  */
 export function moveSourcesAside(moves: readonly OpenMove[], root: string): string[] {
   const time = new Date().toISOString().replaceAll(':', '-');
+  const onePerFile = moves.filter((move) => move === moves.find(({ source }) => source === move.source));
 
-  return moves.map(({ name, file, source }) => {
+  return onePerFile.map(({ name, file, source }) => {
     const isInRoot = realPathOf(dirname(file))
       .concat(sep)
       .startsWith(join(realPathOf(root), sep));

@@ -2,7 +2,7 @@ import { dirname, join, resolve } from 'node:path';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { describeError, shellQuote } from '../../../foundation/std/index.ts';
 import { claimData, dataDirOf, dataHomeAt } from '../../../storage/data-folder/index.ts';
-import { CopyTarget, copyRows, SqliteSource } from '../../../storage/database/copy/index.ts';
+import { CopyTarget, copyRows } from '../../../storage/database/copy/index.ts';
 import { DevelopmentPostgres } from '../../development-postgres.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../../invocation.ts';
 import type { LoadedProject } from '../../project.ts';
@@ -11,7 +11,8 @@ import { ProgressBar } from '../../terminal/progress.ts';
 import { formatPlainTable } from '../../terminal/table.ts';
 import { moveSourcesAside } from './aside.ts';
 import { planCopy } from './plan.ts';
-import { migrateLibraries, type OpenMove, prepareTargets } from './targets.ts';
+import { type OpenMove, openSources } from './sources.ts';
+import { migrateLibraries, prepareTargets } from './targets.ts';
 
 interface Copy extends OpenMove {
   readonly target: CopyTarget;
@@ -32,7 +33,7 @@ export async function copyDatabases(
   await using resources = new AsyncDisposableStack();
   const development = resources.use(new DevelopmentPostgres(dataFolder, 'db'));
   const { moves, staying } = await planCopy(project, environment, development);
-  const opened = moves.map((move) => ({ ...move, source: resources.use(new SqliteSource(move.file)) }));
+  const opened = openSources(moves, resources);
 
   const host = nodeHost({ faultsAllowed: false });
   const copies: Copy[] = [];
@@ -78,7 +79,7 @@ async function withoutFinishedCopies(copies: readonly Copy[], out: TerminalOutpu
       continue;
     }
     // While a move is recorded, the service cannot open its file.
-    if (!record?.isMoving) await naming(name, target.checkSource(source.fingerprint));
+    if (!record?.isMovingHere) await naming(name, target.checkSource(source.fingerprint));
     out.line(`${name} was copied to this database before, and keeps the rows that it has there.`);
   }
   return due;
@@ -91,7 +92,7 @@ async function copyAll(copies: readonly Copy[], out: TerminalOutput): Promise<vo
 
   try {
     for (const copy of copies) {
-      const { name, source, target } = copy;
+      const { name, source, tables, target } = copy;
       const onProgress = (table: string, count: number): void =>
         progress.show(
           (doneCount + count) / total,
@@ -99,7 +100,7 @@ async function copyAll(copies: readonly Copy[], out: TerminalOutput): Promise<vo
         );
 
       await naming(name, migrateLibraries(copy, target));
-      await naming(name, copyRows(source, target.database, { service: name, onProgress }));
+      await naming(name, copyRows(source, target.database, { service: name, tables, onProgress }));
       doneCount += rowCountOf([copy]);
     }
   } finally {
@@ -108,7 +109,7 @@ async function copyAll(copies: readonly Copy[], out: TerminalOutput): Promise<vo
 }
 
 const rowCountOf = (copies: readonly Copy[]): number =>
-  copies.flatMap(({ source }) => source.tables).reduce((sum, { rowCount }) => sum + rowCount, 0);
+  copies.flatMap(({ tables }) => tables).reduce((sum, { rowCount }) => sum + rowCount, 0);
 
 const naming = <T>(name: string, work: Promise<T>): Promise<T> =>
   work.catch((error: unknown) => {
@@ -134,8 +135,8 @@ function printResult(
   out.line(`is written from now on, stop the services, ${undo}, and run:`);
   for (const command of wayBack) out.exact(`  ${command}`);
 
-  const rows = copies.flatMap(({ name, source }) =>
-    source.tables.map((table) => [name, table.name, String(table.rowCount)]),
+  const rows = copies.flatMap(({ name, tables }) =>
+    tables.map((table) => [name, table.name, String(table.rowCount)]),
   );
   out.lines(['', ...formatPlainTable(out, 'SERVICE,TABLE,ROWS', rows)]);
 }

@@ -1,9 +1,9 @@
 /** Decides which SQLite files move, and where to. It changes nothing in them or in PostgreSQL. */
 
-import { resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { coordinationMigrationOwner } from '../../../servers/serve/index.ts';
-import { isSqliteFileGone, realPathOf } from '../../../storage/data-folder/index.ts';
+import { isSqliteFileGone, readLastPlace, realPathOf } from '../../../storage/data-folder/index.ts';
 import { databasePlace } from '../../../storage/database/index.ts';
 import { ServicePlaceRecord } from '../../../storage/database/place-record/index.ts';
 import type { DevelopmentPostgres } from '../../development-postgres.ts';
@@ -38,12 +38,7 @@ export async function planCopy(
   const owners = await databaseOwnerVariablesOf(project, environment);
   const recordOf = (name: string) => ServicePlaceRecord.read(name, owners.get(name) ?? {});
 
-  const files = new Map<string, string>();
-  for (const name of owners.keys()) {
-    const file = recordOf(name)?.fileToCopy();
-    if (file !== undefined) files.set(name, file);
-  }
-  refuseSharedFiles(files);
+  const files = filesByOwner(new Map(owners.keys().map((name) => [name, recordOf(name)])));
 
   const withData = [...specs.values()].filter(({ service }) => files.has(service));
   for (const name of await servicesOnDevelopmentPostgres(withData, project, environment))
@@ -61,7 +56,9 @@ export async function planCopy(
 
   // With a service on PostgreSQL, `serve` has its own tables there already.
   const ofServe = moved.length > 0 ? [] : coordinationMoveOf(project, environment, moves);
-  return { moves: [...moves, ...ofServe], staying };
+  const all = [...moves, ...ofServe];
+  refuseFilesOfDefaultFolder(all, [...owners.keys()], project);
+  return { moves: all, staying };
 }
 
 function nothingToCopyText(staying: readonly string[], moved: readonly string[]): string {
@@ -71,11 +68,45 @@ function nothingToCopyText(staying: readonly string[], moved: readonly string[])
   return 'There is no SQLite data to copy. Check DATA_DIR, DATABASE_FILE and --data.';
 }
 
-function refuseSharedFiles(files: ReadonlyMap<string, string>): void {
-  for (const [file, users] of Map.groupBy(files, ([, each]) => realPathOf(each))) {
-    if (users.length === 1) continue;
-    const names = users.map(([name]) => name).join(', ');
-    throw commandError(`${names} share ${file}. db copy needs a file for each service.`);
+/** Returns the SQLite file of each service that has one. Throws if two of them use the same. */
+function filesByOwner(records: ReadonlyMap<string, ServicePlaceRecord | undefined>): Map<string, string> {
+  const found = [...records].flatMap(([name, record]) => {
+    const file = record?.fileToCopy();
+    return file === undefined ? [] : { name, file, isRecorded: record?.isRecorded };
+  });
+
+  const files = new Map<string, string>();
+  for (const [path, candidates] of Map.groupBy(found, ({ file }) => realPathOf(file))) {
+    // DATABASE_FILE also reaches the services that have no database, and those have no record.
+    const recorded = candidates.filter(({ isRecorded }) => isRecorded);
+    const users = recorded.length > 0 ? recorded : candidates;
+    if (users.length > 1) {
+      const names = users.map(({ name }) => name).join(', ');
+      throw commandError(`${names} share ${path}. db copy needs a file for each service.`);
+    }
+    for (const { name, file } of users) files.set(name, file);
+  }
+  return files;
+}
+
+/** `--data` does not change DATA_DIR or DATABASE_FILE, so a rehearsal could take the real files away. */
+function refuseFilesOfDefaultFolder(
+  moves: readonly PlannedMove[],
+  owners: readonly string[],
+  { configFile, dataFolder }: LoadedProject,
+): void {
+  const defaultFolder = join(dirname(configFile), '.holdfast');
+  if (realPathOf(defaultFolder) === realPathOf(dataFolder)) return;
+
+  const moving = new Set(moves.map(({ file }) => realPathOf(file)));
+  for (const name of owners) {
+    const place = readLastPlace(defaultFolder, name);
+    if (place === undefined || !('file' in place) || !moving.has(realPathOf(place.file))) continue;
+    throw commandError(
+      `${name} uses ${place.file} without --data too, and the copy would move that file away. ` +
+        'If you want that, leave out --data. To rehearse, set DATA_DIR or DATABASE_FILE to a copy of the ' +
+        'data, and name an empty folder with --data.',
+    );
   }
 }
 

@@ -10,22 +10,17 @@ import {
   type CopyTarget,
   prepareCopyTarget,
   type SourceOutline,
-  type SqliteSource,
 } from '../../../storage/database/copy/index.ts';
 import type { Migrations } from '../../../storage/database/index.ts';
 import { commandError } from '../../invocation.ts';
 import type { LoadedProject } from '../../project.ts';
 import { collectDatabaseReports } from '../db-reports.ts';
 import { isRestoreHistory, libraryMigrationsOf, platformDatabases } from './libraries.ts';
-import type { PlannedMove } from './plan.ts';
+import type { OpenMove } from './sources.ts';
 
-export interface OpenMove extends PlannedMove {
-  readonly source: SqliteSource;
-}
-
-const outlineOf = async ({ name, source }: OpenMove): Promise<SourceOutline> => ({
+const outlineOf = async ({ name, source, tables }: OpenMove): Promise<SourceOutline> => ({
   history: await source.historyOf(name),
-  tables: source.tables.map((table) => table.name),
+  tables: tables.map((table) => table.name),
 });
 
 /** Marks every copy as begun, and applies the services' own migrations, which only their programs know. */
@@ -72,17 +67,17 @@ export async function prepareTargets(
 }
 
 export async function migrateLibraries(move: OpenMove, target: CopyTarget): Promise<void> {
-  const { source } = move;
+  const { source, versions } = move;
   for (const [owner, migrations] of libraryHistoriesOf(move))
     await target.database.migrate(owner, migrations);
-  for (const owner of source.versions().keys().filter(isRestoreHistory))
+  for (const owner of versions.keys().filter(isRestoreHistory))
     await target.adoptHistory(owner, await source.historyOf(owner));
 }
 
 /** Returns the migrations that Holdfast's libraries have applied to the file. Throws for any others. */
-function libraryHistoriesOf({ name, source }: OpenMove): [string, Migrations][] {
-  const versions = [...source.versions()].filter(([owner]) => owner !== name && !isRestoreHistory(owner));
-  return versions.map(([owner, version]) => {
+function libraryHistoriesOf({ name, source, versions }: OpenMove): [string, Migrations][] {
+  const others = [...versions].filter(([owner]) => owner !== name && !isRestoreHistory(owner));
+  return others.map(([owner, version]) => {
     const migrations = libraryMigrationsOf(owner, name);
     if (migrations !== undefined && version <= migrations.length)
       return [owner, migrations.slice(0, version)];
