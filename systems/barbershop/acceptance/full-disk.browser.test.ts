@@ -16,7 +16,7 @@ it.runIf(mayMount)("names a full disk on the owner's page, until there is space 
   const { token } = await visitorAt(url).authen.join({ ...accountOf('olga'), token: tokenIn(link) });
   const owner = visitorAt(url, async () => ({ authorization: `Bearer ${token}` }));
   await owner.saveSettings(shopSettings);
-  expect(await owner.disk()).toEqual({ is_full: false });
+  expect(await owner.disk()).toEqual({ is_full: false, is_data_gone: false });
 
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
@@ -31,5 +31,5 @@ it.runIf(mayMount)("names a full disk on the owner's page, until there is space 
   await visitor.page.getByText('disk is full').waitFor();
 
   rmSync(filler);
-  expect(await owner.disk()).toEqual({ is_full: false });
+  expect(await owner.disk()).toEqual({ is_full: false, is_data_gone: false });
 });

@@ -197,7 +197,7 @@ export const shopOperations = {
   disk: {
     http: 'GET /shop/disk',
     auth: 'required',
-    output: z.object({ is_full: z.boolean() }),
+    output: z.object({ is_full: z.boolean(), is_data_gone: z.boolean().optional() }),
   },
   saveSettings: {
     http: 'POST /shop',

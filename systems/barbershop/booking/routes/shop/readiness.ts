@@ -39,14 +39,15 @@ export const readinessHandlers = {
     };
   },
 
-  async disk(_, { env }) {
+  async disk(_, { env, database }) {
+    const isGone = database.status().servers.some((server) => server.isGone);
     const dataFolder = env.variables.HOLDFAST_DATA_FOLDER;
     // A service that is started by hand, or simulated, names a data folder that nothing creates.
     const hasFolder = dataFolder !== undefined && existsSync(dataFolder);
-    if (!hasFolder) return { is_full: false };
+    if (isGone || !hasFolder) return { is_full: false, is_data_gone: isGone };
 
     const { bavail: freeBlocks, bsize: blockBytes } = await statfs(dataFolder);
-    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin };
+    return { is_full: freeBlocks * blockBytes < limits.diskFreeBytesMin, is_data_gone: false };
   },
 } satisfies Partial<BookingHandlers>;
 
