@@ -47,6 +47,7 @@ it('rescues a deleted folder as the guide says, and then makes the next nightly 
   rmSync(shop.folder, { recursive: true });
   await expect(owner.saveSettings({ ...shopSettings, name: 'Lost' })).rejects.toThrow('Do not stop');
   expect((await fetch(`${first.url}/ready`)).status).toBe(503);
+  expect(await owner.disk()).toMatchObject({ is_data_gone: true });
 
   const warning = /so nothing can be saved. Do not stop the shop: its log says/;
   await personAt(barber, true).inspect('data-gone-staff', warning);
@@ -64,6 +65,7 @@ it('rescues a deleted folder as the guide says, and then makes the next nightly 
   const lines = first.lines.slice(linesBefore);
   const rescues = lines.filter((line) => line.includes('rescue='));
   expect(rescues).toEqual([expect.stringMatching(/It cannot save .*warehouse\.duckdb/)]);
+  expect(lines.filter((line) => line.includes("The dashboard's history"))).toHaveLength(1);
   // The gateway still logs each request that fails.
   const others = lines.filter((line) => /(WARN|ERROR) service=(?!gateway )/.test(line));
   expect(others.length, others.join('\n')).toBeLessThan(10);

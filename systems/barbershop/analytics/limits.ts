@@ -9,6 +9,8 @@ export const limits = {
   idleMs: 60_000,
   /** After the service has read its checkpoints, the process waits only for the rows of the first run. */
   idleAfterOpeningMs: 5_000,
+  /** How often the service checks that the warehouse's file still exists. */
+  fileCheckMs: 5_000,
   /** A batch is loaded once it has this many rows, or has been extracted for this long. */
   batchRowsMax: 50_000,
   batchMs: 2_000,

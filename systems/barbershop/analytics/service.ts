@@ -7,6 +7,7 @@ import { detailErrorBody, handleStatusRequest } from '../responses.ts';
 import { type AuthenticatedCaller, isOfManagedAccount, openIdentityVerifier } from '../tokens.ts';
 import { createGrpcUserLookup } from '../user-lookup.ts';
 import { EtlPipeline } from './etl.ts';
+import { watchHistory } from './history-watch.ts';
 import { addEtlAdminRoutes } from './internal-routes.ts';
 import { limits } from './limits.ts';
 import { WarehouseClient } from './warehouse-client.ts';
@@ -84,5 +85,6 @@ async function openAnalytics(context: ServiceContext, memoryMb: number) {
   const { warehouse, checkpoints } = await WarehouseClient.open({ file, memoryMb }, context.host);
   const etl = new EtlPipeline({ warehouse, checkpoints }, context);
   context.onDrain(() => void etl.close());
+  watchHistory(file, context);
   return { identities, warehouse, etl };
 }

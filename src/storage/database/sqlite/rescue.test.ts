@@ -60,6 +60,16 @@ it.each(['', '-wal'])('saves a single a.sqlite%s, and leaves the other database 
   expect([await rowsAfterClosing(a), await rowsAfterClosing(b)]).toEqual([1, 2]);
 });
 
+it('succeeds if the command of another instance has saved the same files', async () => {
+  const { folder, a, rescue } = await stage();
+  rmSync(folder, { recursive: true });
+  await expect(a.write()).rejects.toThrow();
+
+  await rescue();
+  await rescue();
+  expect(await rowsAfterClosing(a)).toBe(1);
+});
+
 it('overwrites no file that has taken the place of a database', async () => {
   const { a, rescue } = await stage();
   rmSync(a.file);

@@ -48,20 +48,19 @@ export function describeRescue(gone: readonly OpenFile[]): LogFields {
   if (process.platform !== 'linux')
     return { error: `${problem} Otherwise stop the service, and restore a backup.` };
 
-  const lost = (inventory?.entries ?? []).filter(
-    (path) => !databases.has(databaseOf(path)) && !existsSync(path),
-  );
+  const missing = (inventory?.entries ?? []).filter((path) => !existsSync(path));
+  const lost = [...new Set(missing.map(databaseOf)).difference(databases)];
   const sentences = [
     problem,
     'Otherwise DO NOT STOP THIS PROCESS yet, because it has the only copy.',
-    'Run the command in `rescue` on this machine, and then restart the service.',
+    'Run the command in `rescue` on this machine, and any other rescue in the logs, before you restart.',
     'It overwrites nothing, so first move away any file that has taken the place of a database.',
   ];
   if (lost.length > 0) {
     const more = lost.length > limits.lostEntriesNamedMax ? ' and more' : '';
     sentences.push(
       `It cannot save ${shown(lost.toSorted().slice(0, limits.lostEntriesNamedMax))}${more}.`,
-      'Only a backup has that, unless another process logs a rescue for it.',
+      'Unless another rescue does, only a backup has that. Restoring a whole backup undoes the rescue.',
     );
   }
   return { error: sentences.join(' '), rescue: rescueCommand(gone, root, inventory?.records ?? new Map()) };
@@ -83,6 +82,12 @@ function rescueCommand(gone: readonly OpenFile[], root: string, records: DataInv
   const files = [...lostRecords.map(([path]) => path), ...gone.map(({ path }) => path)];
   const folders = [...new Set(files.flatMap(missingFoldersAbove))].sort();
 
+  // Instances that share a database each log a command for it.
+  const copyStepOf = (file: OpenFile): string => {
+    const [source, target] = [sourceOf(file), quoted(file.path)];
+    return `(cmp -s ${source} ${target} || cat ${source} > ${target})`;
+  };
+
   const steps = [
     'umask 077',
     'set -C',
@@ -93,11 +98,11 @@ function rescueCommand(gone: readonly OpenFile[], root: string, records: DataInv
       ([path, bytes]) =>
         `(test -e ${quoted(path)} || echo ${bytes.toString('base64')} | base64 -d > ${quoted(path)})`,
     ),
-    ...gone.map((file) => `cat ${sourceOf(file)} > ${quoted(file.path)}`),
+    ...gone.map(copyStepOf),
     // Root may run it, while the service has a user of its own.
     `chown ${process.getuid?.()}:${process.getgid?.()} ${[...folders, ...files].map(quoted).join(' ')}`,
     'sync',
-    'echo The data is saved. Now restart the service.',
+    'echo The data is saved. If the logs have another rescue, run that too. Then restart.',
   ];
   return `(${steps.join(' && ')})`;
 }
