@@ -19,9 +19,11 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-async function come(path) {
+async function come(path, timezoneId = 'UTC') {
   const visitor = await BrowserUser.come(shop.gateway, browser, 390, 'en-GB');
   onTestFinished(() => visitor.context.close());
+  const devtools = await visitor.context.newCDPSession(visitor.page);
+  await devtools.send('Emulation.setTimezoneOverride', { timezoneId });
   await visitor.context.addInitScript((offsetMs) => {
     const { now } = Date;
     Date.now = () => now() + offsetMs;
@@ -257,7 +259,7 @@ it('lists the visits that a later deletion cancels, in its dialog and in one mai
   await reserve('08:00', 20);
   const later = [await reserve('13:00', 35), await reserve('14:00', 45)];
 
-  const del = await come('/account');
+  const del = await come('/account', 'Pacific/Auckland');
   await del.submit({ Username: 'del', Password: password }, 'Sign in');
   await del.press('Delete account');
   await del.inspect('deletion-cancels', 'These appointments are cancelled when your account is deleted');
@@ -267,7 +269,8 @@ it('lists the visits that a later deletion cancels, in its dialog and in one mai
   await del.press('In 30 days');
   const { text } = await shop.mail.next(email, 'Deleting your account');
   expect(text.match(/\d+:\d\d(?=: Cut)/g)).toEqual(['13:00', '14:00']);
-  await del.sees('Your account will be deleted on');
+  const [, day, hour] = /deleted on \D*(\d+ \w+).*?(\d+):\d\d/.exec(text);
+  await del.sees(new RegExp(`Your account will be deleted on .*${day} at ${hour}:`));
   await del.inspect('deletion-pending', 'These appointments are cancelled');
 
   await shop.pass(31 * dayMs);

@@ -14,6 +14,7 @@ import { ensureLinkToken } from '../store/appointment-writes.ts';
 import { findAppointment } from '../store/appointments.ts';
 import { readSettings } from '../store/catalog.ts';
 import { type CustomerRow, findCustomer } from '../store/customers.ts';
+import { isUserPendingDeletion } from '../store/deletions.ts';
 import { readLetterhead } from '../store/shop.ts';
 import { invitationFile } from './icalendar.ts';
 import { cutoffParagraphsOf, nextStepsOf } from './next-steps.ts';
@@ -82,6 +83,13 @@ export async function composeAppointmentMail(
       t('We hold it until {when}.', { when: whenText(deadlineMs, settings.time_zone, messages) }),
     );
   paragraphs.push(...cutoffParagraphsOf(appointment, { shop, messages }, nowMsOf(context)));
+  // The mail about the deletion has listed the visits by their former times.
+  if (mail.kind === 'moved' && (await isUserPendingDeletion(database, customer.id)))
+    paragraphs.push(
+      t(
+        'Your account will be deleted. If that happens first, this appointment is cancelled without a mail.',
+      ),
+    );
   if (isTrusted && appointment?.cancelReason)
     paragraphs.push(t('Reason: {reason}', { reason: appointment.cancelReason }));
 

@@ -8,7 +8,6 @@ import { Link } from '../controls/link.tsx';
 import { LoadingPlaceholder } from '../controls/notice.tsx';
 import { t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
-import { formatDay, formatTime } from '../foundation/times.ts';
 import { useAsyncAction } from '../foundation/use-attempt.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { deleteAccount } from '../session/account.ts';
@@ -16,6 +15,7 @@ import { authenApi, bookingApi, gatewayApi } from '../session/clients.ts';
 import { requestDeletion } from '../session/deletion.ts';
 import { type Session, sessionStore } from '../session/session.ts';
 import { useShopState } from '../shop/shop.tsx';
+import { clockText, dayText } from '../shop/shop-format.ts';
 import { isUpcoming, VisitSummary } from '../shop/visit-summary.tsx';
 
 const dayMs = 86_400_000;
@@ -55,8 +55,6 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
     });
     setAccepted(true);
   };
-  const at = new Date(first?.erases_at ?? 0);
-  const when = { day: formatDay(at), time: formatTime(at) };
   return (
     <section>
       <h2>{t('Delete account')}</h2>
@@ -64,12 +62,12 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
         {isPending
           ? t(
               'Your account will be deleted on {day} at {time}. Until then your conversations are hidden.',
-              when,
+              { day: dayText(first.erases_at), time: clockText(first.erases_at) },
             )
           : t(consequences[mode])}
         {isAccepted && ` ${t('One moment …')}`}
       </p>
-      {isPending && <CancelledByPendingDeletion erasesAtMs={at.getTime()} />}
+      {isPending && <CancelledByPendingDeletion erasesAtMs={Date.parse(first.erases_at)} />}
       {isPending && (
         <button type="button" className="main" onClick={() => attempt(keep)}>
           {t('Keep my account')}

@@ -4,13 +4,12 @@ import { ErrorMessage } from '../controls/form.tsx';
 import { EmptyStateNotice, LoadingPlaceholder } from '../controls/notice.tsx';
 import { t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
-import { formatDay, formatTime } from '../foundation/times.ts';
 import { useAsyncAction } from '../foundation/use-attempt.ts';
 import { type AsyncValueState, useAsyncValue } from '../foundation/use-loaded.ts';
 import { analyticsApi, patientBookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { shopSettings, useShop } from '../shop/shop.tsx';
-import { plusDays, shopToday } from '../shop/shop-format.ts';
+import { clockText, dayText, plusDays, shopToday } from '../shop/shop-format.ts';
 import { PageHeading } from '../shop/title.tsx';
 import { BookingFigures } from './bookings.tsx';
 import { type BarberChartSeries, BarberMetricCharts } from './chart.tsx';
@@ -147,9 +146,9 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
 }
 
 function AsOf({ loaded }: { readonly loaded: AsyncValueState<Pick<BarbersReport, 'as_of'>> }) {
-  const at = loaded.value?.as_of == null ? undefined : new Date(loaded.value.as_of);
+  const at = loaded.value?.as_of;
   const updated = at
-    ? t('Updated: {day}, {time}.', { day: formatDay(at), time: formatTime(at) })
+    ? t('Updated: {day}, {time}.', { day: dayText(at), time: clockText(at) })
     : t('Earlier data is still being loaded.');
   return (
     <p className="lead">
