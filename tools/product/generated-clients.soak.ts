@@ -90,7 +90,9 @@ it('delivers every input through the clients of orval and hey-api', async () => 
     'npm install --ignore-scripts orval@8.53.0 @hey-api/openapi-ts@0.99.0 typescript@6 @types/node@26',
   );
   await run('npx orval && npx openapi-ts -i ./openapi.json -o hey');
-  await run('npx tsc --noEmit --strict --skipLibCheck --module preserve --target es2024 use.ts');
+  await run(
+    'npx tsc --noEmit --strict --skipLibCheck --module preserve --target es2024 --types node use.ts',
+  );
 
   const delivered = [
     { ...plain, ids: [1, 2], deep, sorts: [sort], none: [], owner: null, page: null },

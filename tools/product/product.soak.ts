@@ -125,6 +125,7 @@ async function expectShopToWork({ url, stripe, smtp, output }) {
 }
 
 it('has two copies of Holdfast, table types that both databases agree on, and no type error', async () => {
+  // The packages name different versions of `@types/node`, a peer of Holdfast, so pnpm installs it twice.
   const copies = ['apps/shop', 'packages/mail'].map((each) =>
     fs.realpathSync(path.join(work, 'prints', each, 'node_modules/holdfast')),
   );
