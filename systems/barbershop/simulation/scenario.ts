@@ -150,6 +150,7 @@ async function bookAndWaitAsGuests(day: Day): Promise<void> {
   await unlessRefused(guest.forgetGuest(first));
   const offer = await mailedAccess(world, 'waits@example.com', 'A time has become free');
   await guest.accept(offer);
+  assert.equal((await guest.declineHold(offer)).is_released, false);
   assert.equal((await guest.visit(offer)).starts_at, wanted.starts_at);
 
   await guest.setGuestLanguage({ ...offer, language: 'de' });

@@ -1,4 +1,5 @@
 // Written by `holdfast db types` from the migrations. Do not edit it.
+import type { TimestampColumn } from 'holdfast';
 
 export interface Tables {
   account: {
@@ -11,10 +12,10 @@ export interface Tables {
     accessToken: string | null;
     refreshToken: string | null;
     idToken: string | null;
-    accessTokenExpiresAt: Date | null;
-    refreshTokenExpiresAt: Date | null;
-    createdAt: Date;
-    updatedAt: Date;
+    accessTokenExpiresAt: TimestampColumn | null;
+    refreshTokenExpiresAt: TimestampColumn | null;
+    createdAt: TimestampColumn;
+    updatedAt: TimestampColumn;
   };
   orders: {
     id: string;
@@ -33,9 +34,9 @@ export interface Tables {
     token: string;
     ipAddress: string | null;
     userAgent: string | null;
-    expiresAt: Date;
-    createdAt: Date;
-    updatedAt: Date;
+    expiresAt: TimestampColumn;
+    createdAt: TimestampColumn;
+    updatedAt: TimestampColumn;
   };
   user: {
     id: string;
@@ -43,15 +44,15 @@ export interface Tables {
     email: string;
     emailVerified: boolean;
     image: string | null;
-    createdAt: Date;
-    updatedAt: Date;
+    createdAt: TimestampColumn;
+    updatedAt: TimestampColumn;
   };
   verification: {
     id: string;
     identifier: string;
     value: string;
-    expiresAt: Date;
-    createdAt: Date;
-    updatedAt: Date;
+    expiresAt: TimestampColumn;
+    createdAt: TimestampColumn;
+    updatedAt: TimestampColumn;
   };
 }
