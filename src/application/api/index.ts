@@ -16,7 +16,7 @@ export { type CallOptions, type Client, type Clients, createClient, type Send } 
 export type { Api, ApiOptions, Binding, Operation } from './contract.ts';
 export { defineApi } from './define.ts';
 export { ApiError, InvalidInput } from './errors.ts';
-export { idempotencyMigrations } from './idempotency/idempotency.ts';
+export { idempotencyMigrations } from './idempotency/migrations.ts';
 export { type Implementation, implement, type Scope, type TypedService } from './implement.ts';
 export { type OpenApiOptions, openApi } from './openapi/openapi.ts';
 export type { Handlers, Middleware, MiddlewareContext, Next, OperationContext } from './server/context.ts';

@@ -11,6 +11,7 @@
  */
 export { defineEvent, type EventType, type Received } from './event.ts';
 export { type EventFeed, type FeedCursor, type FeedPage, openFeed } from './feed.ts';
+export { eventMarkMigrations, eventMigrations } from './migrations.ts';
 export {
   type AnyEventOptions,
   type Consumer,
@@ -18,6 +19,5 @@ export {
   planConsumers,
   usesEvents,
 } from './options.ts';
-export { eventMarkMigrations, eventMigrations } from './schema.ts';
 export { enablePublishing, openEvents, withEvents } from './service.ts';
 export { type EventsStatus, eventsPath } from './wire.ts';

@@ -12,10 +12,10 @@ import type { PartitionWorkerDependencies } from './consumer/worker.ts';
 import { eventEndpoints } from './endpoints.ts';
 import { limits } from './limits.ts';
 import { eventMetrics } from './metrics.ts';
+import { migrateEventTables } from './migrations.ts';
 import { type AnyEventOptions, planConsumers } from './options.ts';
 import { EventProducer } from './producer/producer.ts';
 import { sleepUnlessAborted, startRepeatedTask } from './repeat.ts';
-import { migrateEventTables } from './schema.ts';
 import { type EventFeedPage, type EventsStatus, eventFeedPath } from './wire.ts';
 
 /** Sends one request to a service, like `calls.request`. */

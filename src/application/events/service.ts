@@ -4,6 +4,7 @@ import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
 import type { EventType } from './event.ts';
+import { migrateEventTables } from './migrations.ts';
 import type { EventRuntime } from './open.ts';
 import { type AnyEventOptions, type EventOptions, planConsumers } from './options.ts';
 
@@ -55,10 +56,7 @@ export async function enablePublishing<Tables>(
   publishes: readonly EventType[],
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const [{ migrateEventTables }, { outboxWriter }] = await Promise.all([
-    import('./schema.ts'),
-    import('./producer/outbox.ts'),
-  ]);
+  const { outboxWriter } = await import('./producer/outbox.ts');
   await migrateEventTables(database);
   database.useOutbox({ add: outboxWriter(database.status().system, publishes, host), committed() {} });
 }

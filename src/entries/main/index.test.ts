@@ -22,6 +22,10 @@ it('the main imports load no package', async () => {
   expect(await packagesLoadedBy(`await import('holdfast'); await import('holdfast/testing');`)).toEqual([]);
 });
 
+it("the database module does not load PostgreSQL's driver before it is needed", async () => {
+  expect(await packagesLoadedBy(`await import('holdfast/database');`)).not.toContain('pg');
+});
+
 it('sql loads Kysely at its first use, and builds the same statements', async () => {
   const code = `
     const { sql } = await import('holdfast');

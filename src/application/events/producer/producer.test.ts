@@ -5,7 +5,7 @@ import { manualClock } from '../../../foundation/host/testing/index.ts';
 import { openDatabase } from '../../../storage/database/index.ts';
 import { defineEvent } from '../index.ts';
 import { limits } from '../limits.ts';
-import { migrateEventTables } from '../schema.ts';
+import { migrateEventTables } from '../migrations.ts';
 import { EventLog } from './log.ts';
 import { EventProducer } from './producer.ts';
 
