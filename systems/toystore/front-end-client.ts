@@ -10,7 +10,7 @@ export interface FrontEndOutcome<Data> {
   readonly status?: number;
   /** Present after a success. */
   readonly data?: Data | undefined;
-  /** The front end's message, or else why there is no response. */
+  /** The front end's message, or the error if the request failed. */
   readonly reason?: string | undefined;
 }
 

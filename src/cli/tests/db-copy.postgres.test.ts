@@ -216,7 +216,8 @@ async function interruptLastStep(project, env) {
 
 it('ends a move that was interrupted after all rows were copied, but not in an older copy', async () => {
   const project = new UsersProject();
-  const [env, rehearsal] = [await postgres(), await postgres()];
+  const env = await postgres();
+  const rehearsal = await postgres();
   await usersAfterAdding(project, {}, 'ada');
   cpSync(project.data, join(project.path, 'rehearsal'), { recursive: true });
   expect((await project.command('db copy --data rehearsal', rehearsal)).code).toBe(0);

@@ -38,7 +38,8 @@ it('lets a service without migrations get its first table', async () => {
 
 it("does not count another service's job tables for a service without migrations", async () => {
   const home = newHome();
-  const [first, second] = [await postgres(), await postgres()];
+  const first = await postgres();
+  const second = await postgres();
   await start({ ...home, ...first }, []);
   await start({ ...newHome(), ...second }, [], 'mailer', (db) => db.migrate('holdfast/jobs', jobs));
 

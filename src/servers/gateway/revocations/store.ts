@@ -13,7 +13,7 @@ export interface RevocationStore {
    * added later are passed to `apply` too.
    */
   follow(apply: Apply): Promise<void>;
-  /** Rejects if the gateway must not start with this store. An outage is no reason. */
+  /** Rejects if the gateway must not start with this store. An outage does not make it reject. */
   check?(): Promise<void>;
 }
 

@@ -109,7 +109,7 @@ it('applies all of a folder that was written for PostgreSQL, and fires none of i
   });
   const rows = "(1, 2, '2030-01-31 09:00:00', 1.5), (2, 1, '2030-01-31T11:00+02:00', 100)";
   const url = await postgres();
-  // A built-in role stands for a database user who is no superuser.
+  // A built-in role stands for a database user who is not a superuser.
   await askPostgres(`GRANT CREATE ON DATABASE ${new URL(url).pathname.slice(1)} TO pg_monitor`, url);
   const asUser = `${url}?options=-crole%3Dpg_monitor`;
   await copy(await sqliteWith(old, `INSERT INTO people VALUES ${rows}`), asUser, rewritten);
@@ -188,7 +188,8 @@ it('lets no service start on a copy that has failed, and can be repeated', async
 it('overwrites no table of a service or of another program, and leaves none of its own behind', async () => {
   const migrations = ['CREATE TABLE IF NOT EXISTS items (id {id})'];
   const file = await sqliteWith(migrations, 'INSERT INTO items VALUES (1)');
-  const [migrated, foreign] = [await postgres(), await postgres()];
+  const migrated = await postgres();
+  const foreign = await postgres();
 
   await (await open({ url: migrated }, migrations)).destroy();
   await expect(copy(file, migrated, migrations)).rejects.toThrow('has tables of shop already');

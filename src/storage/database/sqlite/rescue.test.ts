@@ -25,7 +25,8 @@ async function stage() {
     await write();
     return { file, database, write };
   };
-  const [a, b] = [await open('a'), await open('b')];
+  const a = await open('a');
+  const b = await open('b');
 
   const rescue = async () => {
     await expect.poll(() => lines).toHaveLength(1);

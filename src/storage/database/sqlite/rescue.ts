@@ -84,7 +84,8 @@ function rescueCommand(gone: readonly OpenFile[], root: string, records: DataInv
 
   // Instances that share a database each log a command for it.
   const copyStepOf = (file: OpenFile): string => {
-    const [source, target] = [sourceOf(file), quoted(file.path)];
+    const source = sourceOf(file);
+    const target = quoted(file.path);
     return `(cmp -s ${source} ${target} || cat ${source} > ${target})`;
   };
 

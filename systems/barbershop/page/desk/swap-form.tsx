@@ -21,7 +21,8 @@ interface SwapFormProps extends VisitFormProps {
 /** Shows where a swap would put two visits. A closed time is refused once, and can then be allowed. */
 export function SwapForm({ visit, other, settle, back }: SwapFormProps) {
   const [wasClosed, setWasClosed] = useState(false);
-  const [minutes, otherMinutes] = [chairMinutesOf(visit), chairMinutesOf(other)];
+  const minutes = chairMinutesOf(visit);
+  const otherMinutes = chairMinutesOf(other);
   const loadPlaces = useCallback(
     () =>
       bookingApi

@@ -13,7 +13,8 @@ function textOf(requests: DeduplicationTable, request: string): string | undefin
 
 describe('the request deduplication table', () => {
   it('holds only the bytes of a result, also after a restore', () => {
-    const [requests, restored] = [new DeduplicationTable(2), new DeduplicationTable(2)];
+    const requests = new DeduplicationTable(2);
+    const restored = new DeduplicationTable(2);
     requests.keep('a', 1, bytes('pooled'));
     restored.restore(collectChunks(requests.snapshot()));
     for (const each of [requests, restored]) expect(each.resultOf('a').result.buffer.byteLength).toBe(6);
