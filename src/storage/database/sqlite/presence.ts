@@ -1,9 +1,10 @@
 import { statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { DatabaseFileGone } from '../errors.ts';
 import { limits } from '../limits.ts';
+import { FolderStamp } from './folder-stamp.ts';
 import { describeRescue, isAt, type OpenFile } from './rescue.ts';
 
 /**
@@ -16,6 +17,7 @@ export class SqliteFilePresence {
   static #isRescueDue = false;
 
   readonly #files: readonly OpenFile[];
+  readonly #folder: FolderStamp;
   readonly #clock: Clock;
   readonly #log: Logger | undefined;
   /** The number of its files that the last rescue covers. */
@@ -25,6 +27,7 @@ export class SqliteFilePresence {
   constructor(file: string, clock: Clock, log: Logger | undefined) {
     this.#clock = clock;
     this.#log = log;
+    this.#folder = new FolderStamp(dirname(resolve(file)), clock);
     this.#files = [resolve(file), resolve(`${file}-wal`)].map((path) => {
       const { dev, ino } = statSync(path);
       return { path, dev, ino };
@@ -38,6 +41,11 @@ export class SqliteFilePresence {
     if (gone.length > this.#reportedCount) this.#logRescueSoon();
     else this.#reportedCount = gone.length;
     return gone[0] && new DatabaseFileGone(gone[0].path);
+  }
+
+  /** Like `check`, at the cost of one `stat` while no file of the folder comes or goes. */
+  checkForWrite(): DatabaseFileGone | undefined {
+    return this.#folder.checkIfChanged(() => this.check());
   }
 
   close(): void {

@@ -1,11 +1,12 @@
 import { execSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { openDatabase, sql } from '../index.ts';
+import { limits } from '../limits.ts';
 import { databaseTestHost } from '../testing/open.ts';
 
 /** Opens two databases with a row each, in a folder whose name has a space. */
@@ -32,7 +33,7 @@ async function stage() {
     await expect.poll(() => lines).toHaveLength(1);
     execSync(/rescue="(.*)"/.exec(lines[0])[1], { stdio: 'pipe' });
   };
-  return { folder, a, b, rescue };
+  return { folder, a, b, lines, rescue };
 }
 
 async function rowsAfterClosing({ file, database }) {
@@ -59,6 +60,30 @@ it.each(['', '-wal'])('saves a single a.sqlite%s, and leaves the other database 
   await rescue();
   await b.write();
   expect([await rowsAfterClosing(a), await rowsAfterClosing(b)]).toEqual([1, 2]);
+});
+
+it('refuses the next write after any loss, also when its folder has long been unchanged', async () => {
+  const replace = (file) => {
+    copyFileSync(file, `${file}-copy`);
+    renameSync(`${file}-copy`, file);
+  };
+  const losses = [
+    ({ a }) => rmSync(a.file),
+    ({ a }) => rmSync(`${a.file}-wal`),
+    ({ a }) => replace(`${a.file}-wal`),
+    ({ folder }) => renameSync(folder, `${folder}-moved`),
+  ];
+  const stages = await Promise.all(losses.map(stage));
+  const settledMs = performance.now() + limits.fileTimeResolutionMs;
+  const writeAll = () => Promise.all(stages.map(({ a }) => a.write()));
+  while (performance.now() <= settledMs) await writeAll();
+  await writeAll();
+
+  for (const [index, lose] of losses.entries()) {
+    lose(stages[index]);
+    await expect(stages[index].a.write()).rejects.toThrow(/^Nothing can be saved/);
+  }
+  await expect.poll(() => stages[0].lines).toHaveLength(1);
 });
 
 it('succeeds if the command of another instance has saved the same files', async () => {

@@ -17,6 +17,8 @@ export class WriteAheadLog {
   /** Reads `data_version`, which grows with the commits of all other connections. */
   readonly #version: StatementSync;
   readonly #checkpoint: StatementSync;
+  /** The latest version that a caller has seen, which any flush that begins now covers. */
+  #seenVersion = -1;
   #flushedVersion = -1;
   #flushing: Promise<void> | undefined;
   #hasFailed = false;
@@ -31,7 +33,8 @@ export class WriteAheadLog {
 
   /** Resolves when every commit so far, of any process, is on the disk. */
   async flush(): Promise<void> {
-    const version = this.#currentVersion();
+    const version = Number(this.#version.get()?.data_version);
+    this.#seenVersion = version;
     while (this.#flushedVersion < version) {
       this.#flushing ??= this.#flushAll().finally(() => {
         this.#flushing = undefined;
@@ -45,12 +48,8 @@ export class WriteAheadLog {
     await this.#file.close();
   }
 
-  #currentVersion(): number {
-    return Number(this.#version.get()?.data_version);
-  }
-
   async #flushAll(): Promise<void> {
-    const version = this.#currentVersion();
+    const version = this.#seenVersion;
     try {
       if (this.#hasFailed) this.#copyToTables();
       else await this.#file.datasync();
