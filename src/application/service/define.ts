@@ -114,7 +114,10 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   grpc?(
     context: ServiceContext<Tables, VariablesOf<Env>>,
   ): readonly GrpcService[] | Promise<readonly GrpcService[]>;
-  /** Receives the gRPC calls for all other services, in a proxy such as a gateway. */
+  /**
+   * Receives the gRPC calls for all other services, in a proxy such as a gateway. Without `grpc`, it is called
+   * when the first HTTP/2 connection arrives.
+   */
   forwardGrpc?(context: ServiceContext<Tables, VariablesOf<Env>>): ForwardGrpc | Promise<ForwardGrpc>;
   /**
    * The services that this service calls. They are looked up at start-up instead of at the first call. Give a

@@ -18,7 +18,6 @@ import { TransactionCoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
 import { GatewayHttpServer } from './front.ts';
 import { frontPageOf } from './front-page.ts';
-import { forwardGrpc } from './grpc/forward.ts';
 import { limits } from './limits.ts';
 import { Revocations } from './revocations/revocations.ts';
 import { addRevocationRoute } from './revocations/route.ts';
@@ -66,6 +65,7 @@ export function gatewayService(
     addresses: () => rules.addresses,
     public: { tls: source.tls },
     async forwardGrpc({ calls }) {
+      const { forwardGrpc } = await import('./grpc/forward.ts');
       const connections = await calls.grpcConnections();
       const activeConfig = (): ActiveGatewayConfig => must(current, 'rules, once the port is open');
       return Object.assign((call: ServerCall) => forwardGrpc(call, activeConfig(), connections), {

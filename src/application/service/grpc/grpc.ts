@@ -1,4 +1,5 @@
 import type { Http2Server, ServerHttp2Session } from 'node:http2';
+import type { Socket } from 'node:net';
 import { AssertionFailure, HoldfastError } from '../../../foundation/std/index.ts';
 import {
   CallContext,
@@ -35,10 +36,10 @@ type TracedCall = GrpcCall & { [traced]?: CallContext };
 
 type GrpcLibrary = typeof import('../../../network/grpc/index.ts');
 
-/** The gRPC half of a service's port. Loaded only by services that have gRPC. */
+/** The gRPC half of a service's port. Loaded only by services that use gRPC. */
 export class GrpcServerTransport {
-  /** Gets its connections by `emit('connection', socket)`; it never listens itself. */
-  readonly http2: Http2Server;
+  /** Gets its connections from `accept`, and never listens itself. */
+  readonly #http2: Http2Server;
   readonly #server: GrpcServer;
   readonly #health: HealthSwitch;
   readonly #options: GrpcServerTransportOptions;
@@ -47,7 +48,7 @@ export class GrpcServerTransport {
 
   private constructor(options: GrpcServerTransportOptions, library: GrpcLibrary, http2: Http2Server) {
     this.#options = options;
-    this.http2 = http2;
+    this.#http2 = http2;
     this.#health = new library.HealthSwitch();
     const descs = options.services.map(({ desc }) => desc);
     const names = descs.map(({ typeName }) => typeName);
@@ -82,6 +83,10 @@ export class GrpcServerTransport {
     const settings = { ...serverOptions.settings };
     if (options.forward !== undefined) settings.maxConcurrentStreams = options.limits.forwardedCallsMax;
     return new GrpcServerTransport(options, library, http2.createServer({ ...serverOptions, settings }));
+  }
+
+  accept(socket: Socket): void {
+    this.#http2.emit('connection', socket);
   }
 
   get inFlight(): number {

@@ -3,12 +3,12 @@ import { after, type Clock } from '../../../foundation/host/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { Calls, InstanceState } from '../../../network/calls/index.ts';
-import type { GrpcServerTransport } from '../grpc/grpc.ts';
 import type { ServiceLimits } from '../limits.ts';
 import type { LinkRpcServer } from '../links/link-endpoints.ts';
 import type { PortListener } from '../port/listener.ts';
 import type { RequestIntake } from '../requests/intake.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
+import type { LazyGrpcServerTransport } from './grpc-transport.ts';
 import type { RegistryConnection } from './registration.ts';
 import { within } from './waiting.ts';
 
@@ -22,7 +22,7 @@ export interface DrainDependencies {
   readonly listener: PortListener;
   readonly intake: RequestIntake;
   readonly telemetry: ServiceTelemetry;
-  readonly grpc: GrpcServerTransport | undefined;
+  readonly grpc: LazyGrpcServerTransport | undefined;
   readonly registry: RegistryConnection;
   readonly app: FastifyInstance;
   readonly linkEndpoints: Pick<LinkRpcServer, 'drain' | 'delivered' | 'close'> | undefined;

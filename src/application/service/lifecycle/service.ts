@@ -9,7 +9,6 @@ import { logClusterKeyChanges } from '../access/key-changes.ts';
 import type { Colocation } from '../colocation.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { withErrorBodyFallback } from '../errors.ts';
-import type { GrpcServerTransport } from '../grpc/grpc.ts';
 import { createFastifyApp } from '../http/http.ts';
 import { indexRoutes } from '../http/route-index.ts';
 import { HttpServerTransport } from '../http/transport.ts';
@@ -36,7 +35,7 @@ import { reportAssertionFailure } from './bugs.ts';
 import { acceptCallLinks } from './call-links.ts';
 import { type DrainDependencies, drainService } from './drain.ts';
 import { setInstanceEjected } from './ejection.ts';
-import { openGrpcTransport } from './grpc-transport.ts';
+import { type LazyGrpcServerTransport, openGrpcTransport } from './grpc-transport.ts';
 import { ReportedInstanceState } from './instance-state.ts';
 import { noOutboundClients, openOutboundClients } from './outbound.ts';
 import { endpointExposureWarnings } from './plaintext.ts';
@@ -70,7 +69,7 @@ export class ServiceRuntime implements ColocatedService {
   #listener: PortListener | undefined;
   #app: FastifyInstance | undefined;
   routeIndex: ColocatedService['routeIndex'];
-  #grpc: GrpcServerTransport | undefined;
+  #grpc: LazyGrpcServerTransport | undefined;
   #linkEndpoints: LinkRpcServer | undefined;
   readonly #state = new ReportedInstanceState(() => this.#reportState());
   #port = 0;
@@ -340,7 +339,7 @@ export class ServiceRuntime implements ColocatedService {
       clientErrors: this.#clientErrors,
       onRequest: this.#transport.onRequest,
       isMisdirected: (headers) => this.#intake.isMisdirected(headers),
-      http2: this.#grpc?.http2,
+      http2: this.#grpc,
       tls: this.#tls,
       requests: this.#telemetry.requests,
     });

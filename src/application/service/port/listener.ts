@@ -1,5 +1,4 @@
 import type * as http from 'node:http';
-import type { Http2Server } from 'node:http2';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { assert, must } from '../../../foundation/std/index.ts';
 import { refusal } from '../errors.ts';
@@ -22,7 +21,7 @@ const prefaceLine = preface.subarray(0, 'PRI * HTTP/2.0\r\n'.length);
 export interface PortListenerOptions extends ConnectionTrackerOptions {
   readonly onRequest: http.RequestListener;
   /** Takes HTTP/2 connections. Without it they are refused. */
-  readonly http2: Http2Server | undefined;
+  readonly http2: { accept(socket: Socket): void } | undefined;
   readonly isMisdirected?: ((headers: http.IncomingHttpHeaders) => boolean) | undefined;
   /** The request telemetry, for an `HttpFront` that serves the port. */
   readonly requests: RequestTelemetry | undefined;
@@ -296,7 +295,7 @@ export class PortListener {
       // Unlike node:http, node:http2 relies on this. Otherwise a disconnected client's calls keep running.
       socket.allowHalfOpen = false;
       socket.unshift(bytes);
-      http2.emit('connection', socket);
+      http2.accept(socket);
       return;
     }
 
