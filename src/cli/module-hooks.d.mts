@@ -1,2 +1,2 @@
-export function registerResolveHook(): void;
+export function registerSourceHooks(): void;
 export function registerModuleHooks(): void;

@@ -1,5 +1,7 @@
 // Module hooks that shorten the start of a process (docs/decisions/0001).
+import fs from 'node:fs';
 import module from 'node:module';
+import { fileURLToPath } from 'node:url';
 import { chunkFolderUrl, openFreshSharedBuild } from './build-file.mjs';
 
 const own = ['src/', 'dist/'].map((folder) => new URL(`../../${folder}`, import.meta.url).href);
@@ -9,13 +11,13 @@ const relative = /^\.\.?\/[\w./-]+\.[jt]s$/;
 const isKnown = (url) => url.startsWith(own[0]) || url.startsWith(own[1]) || dependency.test(url);
 
 /** For a process that runs the sources. */
-export function registerResolveHook() {
-  module.registerHooks({ resolve });
+export function registerSourceHooks() {
+  module.registerHooks({ resolve, load });
 }
 
 export function registerModuleHooks() {
   const build = mustRunSources() ? undefined : openFreshSharedBuild();
-  if (build === undefined) return registerResolveHook();
+  if (build === undefined) return registerSourceHooks();
 
   module.registerHooks({ resolve, load: (url, context, next) => loadFromBuild(build, url, context, next) });
   process.once('uncaughtExceptionMonitor', () => {
@@ -46,6 +48,15 @@ function resolve(specifier, context, nextResolve) {
     if (isKnown(url)) return { url, format, shortCircuit: true };
   }
   return nextResolve(specifier, context);
+}
+
+/**
+ * Node reads a module into a buffer and then decodes it, which takes much longer than reading it as text. The
+ * other hooks still see the module, and Node uses the source that it is given.
+ */
+function load(url, context, nextLoad) {
+  if (context.format !== 'module' || !isKnown(url)) return nextLoad(url, context);
+  return nextLoad(url, { ...context, source: fs.readFileSync(fileURLToPath(url), 'utf8') });
 }
 
 /**

@@ -62,6 +62,7 @@ export const importableSubfolders: readonly string[] = [
   'src/network/calls/serving',
   'src/network/registry/client',
   'src/network/registry/incarnation',
+  'src/network/registry/names',
   'src/foundation/host/acceptance',
   'src/servers/gateway/config',
   'src/servers/gateway/revocations',

@@ -10,7 +10,7 @@ import { requestJson } from '../../operations/control/index.ts';
 import type { Change, ChangeResult } from '../../storage/replicated-log/index.ts';
 import { type CommandInvocation, commandError } from '../invocation.ts';
 import { findRunningCluster } from './cluster.ts';
-import { checkServiceNames } from './services.ts';
+import { checkServiceNames } from './service-names.ts';
 
 const statusWaitMs = 3_000;
 /** An addition ends only when the newcomer has copied the whole log. */

@@ -5,10 +5,11 @@
 
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { requestJson } from '../../operations/control/index.ts';
-import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
+import { type CommandInvocation, exitCodes } from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { formatPlainTable } from '../terminal/table.ts';
 import { findRunningCluster } from './cluster.ts';
+import { checkServiceNames } from './service-names.ts';
 
 const waitMs = 10_000;
 
@@ -17,13 +18,6 @@ export type ServiceRequester = <Response>(
   path: string,
   body?: unknown,
 ) => Promise<Response>;
-
-/** Throws if one of `names` is not among the services. */
-export function checkServiceNames(names: readonly string[], services: readonly string[]): void {
-  const unknown = names.find((name) => !services.includes(name));
-  if (unknown === undefined) return;
-  throw new UsageError(`There is no service ${unknown}. The services are: ${services.join(', ')}.`);
-}
 
 /** Throws if nothing is running, or if one of `names` is not a service. */
 export async function connectToServices(

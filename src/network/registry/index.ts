@@ -40,4 +40,4 @@ export type {
   WatchRequest,
 } from './store.ts';
 export type { Change, Position, WatchFrame } from './watch-frame.ts';
-export { decodeFrame, encodeFrame, formatPosition, names, parsePosition } from './wire.ts';
+export { decodeFrame, encodeFrame, formatPosition, parsePosition } from './wire.ts';

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { limits } from './limits.ts';
-import { names } from './wire.ts';
+import { names } from './names/index.ts';
 
 const text = (charsMax: number) => z.string().max(charsMax);
 

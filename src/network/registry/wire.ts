@@ -1,5 +1,6 @@
 import { HoldfastError, jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { Instance } from '../calls/index.ts';
+import { names } from './names/index.ts';
 import type { Position, WatchFrame } from './watch-frame.ts';
 
 /**
@@ -14,17 +15,6 @@ export const paths = {
     `/v1/services/${encodeURIComponent(service)}/instances/${encodeURIComponent(id)}`,
   watch: (service?: string) =>
     service === undefined ? '/v1/watch' : `/v1/watch?service=${encodeURIComponent(service)}`,
-} as const;
-
-export const names = {
-  service: {
-    form: /^[a-z0-9][a-z0-9-]{0,62}$/,
-    rule: 'must be 1 to 63 lower-case letters, digits and hyphens, beginning with a letter or digit',
-  },
-  instance: {
-    form: /^(?!\.{1,2}$)[\w.:@-]{1,128}$/,
-    rule: 'must be 1 to 128 letters, digits and . _ : @ -',
-  },
 } as const;
 
 /** @internal */

@@ -1,4 +1,4 @@
-import { type IncomingMessage, STATUS_CODES } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import {
   type FastifyError,
   type FastifyInstance,
@@ -23,6 +23,9 @@ import { AllowedMethodFinder } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
 import { lazySchemaCompilers, markCompilersAsDefault } from './schema-compilers.ts';
 import type { HttpServerTransport } from './transport.ts';
+
+// An import would evaluate every export, and so load Node's own WebSocket and fetch client.
+const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 export interface FastifyAppOptions extends ProtocolServerContext {
   readonly listener: PortListener;

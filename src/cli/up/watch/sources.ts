@@ -7,6 +7,7 @@ import { isGeneratedTableTypes, tableTypesFileOf } from '../../db-types.ts';
 import type { VariableChanges } from '../../env-file.ts';
 import { limits } from '../../limits.ts';
 import { ownBinFile } from '../../own-command.ts';
+import { preloadNodeArguments } from '../driver/launch.ts';
 import type { ConfigContents } from './config-contents.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
@@ -15,16 +16,22 @@ export interface ServiceSourceFiles {
   readonly error: string | undefined;
 }
 
-const link = fileURLToPath(new URL('./link.ts', import.meta.url));
-const printRoutes = fileURLToPath(new URL('./print-routes.ts', import.meta.url));
+const commandOf = (program: URL): string[] => [
+  process.execPath,
+  ...preloadNodeArguments,
+  fileURLToPath(program),
+];
+
+const link = commandOf(new URL('./link.ts', import.meta.url));
+const printRoutes = commandOf(new URL('./print-routes.ts', import.meta.url));
 
 /** The command that checks a file's syntax without running it, by extension. */
 const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
   '.js': [process.execPath, '--check'],
   '.cjs': [process.execPath, '--check'],
   '.mjs': [process.execPath, '--check'],
-  '.ts': [process.execPath, link],
-  '.tsx': [process.execPath, link],
+  '.ts': link,
+  '.tsx': link,
   '.py': ['python3', '-c', 'import ast, sys; ast.parse(open(sys.argv[1], "rb").read(), sys.argv[1])'],
 };
 
@@ -62,7 +69,7 @@ export const importedFiles: ModuleChecker = async (entries) => {
   const editable = entries.filter(isEditable);
   if (editable.length === 0) return { files: [], error: undefined };
 
-  const { message = [], error } = await run([process.execPath, link, ...editable]);
+  const { message = [], error } = await run([...link, ...editable]);
   return { files: message as readonly string[], error };
 };
 
@@ -72,7 +79,7 @@ export const importedFiles: ModuleChecker = async (entries) => {
  */
 export async function checkTogether(modules: readonly string[]): Promise<ModuleChecker> {
   const editable = [...new Set(modules.filter(isEditable))];
-  const { message, error } = await run([process.execPath, link, '--each', ...editable]);
+  const { message, error } = await run([...link, '--each', ...editable]);
   if (error !== undefined || message === undefined) return importedFiles;
 
   const lists = message as readonly (readonly string[])[];
@@ -88,7 +95,7 @@ export async function reloadConfig(
   systems: readonly string[],
   variables: VariableChanges = {},
 ): Promise<ConfigContents | string> {
-  const command = [process.execPath, printRoutes, '--processes', file, ...systems];
+  const command = [...printRoutes, '--processes', file, ...systems];
   const { message, error } = await run(command, variables);
   return error ?? (message as ConfigContents | undefined) ?? 'The config could not be loaded.';
 }
@@ -141,7 +148,8 @@ function run(
   const [program = '', ...args] = command;
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    env: { ...process.env, ...variables, NODE_NO_WARNINGS: '1' },
+    // The shared build would hide which files a module imports.
+    env: { ...process.env, ...variables, NODE_NO_WARNINGS: '1', HOLDFAST_BUILD: 'off' },
     timeout: limits.sourceCheckMaxMs,
   });
   let message: unknown;

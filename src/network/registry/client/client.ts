@@ -9,7 +9,7 @@ import {
 import type { Discovery, DiscoveryView, Instance, InstanceState } from '../../calls/index.ts';
 import { Sequence } from '../core/sequence.ts';
 import type { RegistryEvent } from '../events.ts';
-import { names } from '../wire.ts';
+import { names } from '../names/index.ts';
 import { AnnouncerDriver } from './announcing.ts';
 import { HttpRegistryTransport } from './http-transport.ts';
 import type { RegistryTransport } from './transport.ts';

@@ -1,4 +1,4 @@
-import { names } from '../../../network/registry/index.ts';
+import { names } from '../../../network/registry/names/index.ts';
 import type { GatewayConfig, HashBy, Route } from '../../../operations/topology/index.ts';
 import { isGatewayOwnPath } from './own-paths.ts';
 
