@@ -17,6 +17,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   compare: async () => (await import('./compare/bench.ts')).benchFrameworkComparison(),
   balance: async () => (await import('./balance/bench.ts')).benchLoadBalancers(),
   startup: async () => (await import('./startup/bench.ts')).benchStartup(),
+  development: async () => (await import('./development/bench.ts')).benchDevelopment(),
   idle: async () => (await import('./startup/idle.ts')).benchIdleTopology(),
   journal: async () => (await import('./journal/bench.ts')).benchJournal(),
   checkers: async () => (await import('./checkers/bench.ts')).benchConsistencyCheckers(),

@@ -24,8 +24,14 @@ export function cpuMsOf(pid: string): number {
   }
 }
 
-export const proportionalMibOf = (pid: string): number =>
-  Number(/^Pss: +(\d+)/m.exec(readProc(pid, 'smaps_rollup'))?.[1] ?? 0) / 1024;
+const mibOf = (pid: string, field: string): number =>
+  Number(new RegExp(`^${field}: +(\\d+)`, 'm').exec(readProc(pid, 'smaps_rollup'))?.[1] ?? 0) / 1024;
+
+export const proportionalMibOf = (pid: string): number => mibOf(pid, 'Pss');
+
+/** Leaves out the pages that processes share, such as those of the Node binary. */
+export const privateMibOf = (pid: string): number =>
+  mibOf(pid, 'Private_Clean') + mibOf(pid, 'Private_Dirty');
 
 export function sumOverDescendants(measure: (pid: string) => number, root = process.pid): number {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));

@@ -24,6 +24,8 @@ export const limits = {
   inspectStopMs: 2_000,
   /** File changes this close together are one change for `up --watch`. */
   watchDebounceMs: 100,
+  /** How many services `up --watch` restarts at once. With more, a start could exceed `readyWaitMaxMs`. */
+  watchRestartsPerCore: 3,
   /** How long `up` may take to check a process's files before it restarts the process. */
   sourceCheckMaxMs: 30_000,
   /** How long a process may drain before it is killed. */

@@ -115,8 +115,8 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
     context: ServiceContext<Tables, VariablesOf<Env>>,
   ): readonly GrpcService[] | Promise<readonly GrpcService[]>;
   /**
-   * Receives the gRPC calls for all other services, in a proxy such as a gateway. Without `grpc`, it is called
-   * when the first HTTP/2 connection arrives.
+   * Receives the gRPC calls for all other services, in a proxy such as a gateway. Without `grpc`, it is
+   * called when the first HTTP/2 connection arrives.
    */
   forwardGrpc?(context: ServiceContext<Tables, VariablesOf<Env>>): ForwardGrpc | Promise<ForwardGrpc>;
   /**

@@ -7,7 +7,8 @@ const reporter = `
   import { registerHooks } from 'node:module';
   const urls = [];
   registerHooks({ load: (url, context, next) => (urls.push(url), next(url, context)) });
-  process.on('SIGUSR2', () => console.log('loaded', JSON.stringify([urls, process.moduleLoadList]), 'end'));`;
+  const report = () => console.log('loaded', JSON.stringify([urls, process.moduleLoadList]), 'end');
+  process.on('SIGUSR2', report);`;
 
 it('serve starts without gRPC, the registry or the fetch client of Node, and loads no file twice', async () => {
   const folder = createTestAppFolder();

@@ -171,9 +171,8 @@ export class Restarter {
 
   async #refreshTableTypes(specs: readonly ProcessSpec[]): Promise<void> {
     const { refreshTableTypes } = await import('./watch/sources.ts');
-    for (const spec of new Map(specs.map((spec) => [spec.service, spec])).values()) {
-      const refreshed = await refreshTableTypes(spec, this.#options.configFile);
-      if (refreshed !== undefined) this.#parts.say(refreshed);
-    }
+    const oneOfEachService = [...new Map(specs.map((spec) => [spec.service, spec])).values()];
+    const lines = await refreshTableTypes(oneOfEachService, this.#options.configFile);
+    for (const line of lines) this.#parts.say(line);
   }
 }

@@ -100,17 +100,21 @@ export async function reloadConfig(
   return error ?? (message as ConfigContents | undefined) ?? 'The config could not be loaded.';
 }
 
-/** Runs `holdfast db types` if the service has generated types. Resolves to a line about any change. */
+/** Runs `holdfast db types` for the services with generated types. Resolves to a line for each change. */
 export async function refreshTableTypes(
-  spec: ProcessSpec,
+  specs: readonly ProcessSpec[],
   configFile: string,
-): Promise<string | undefined> {
-  const file = tableTypesFileOf(spec, dirname(configFile));
-  if (file === undefined || !existsSync(file)) return undefined;
+): Promise<string[]> {
+  const generated = specs.flatMap((spec) => {
+    const file = tableTypesFileOf(spec, dirname(configFile));
+    if (file === undefined || !existsSync(file)) return [];
 
-  const before = readFileSync(file, 'utf8');
-  if (!isGeneratedTableTypes(before)) return undefined;
+    const before = readFileSync(file, 'utf8');
+    return isGeneratedTableTypes(before) ? [{ service: spec.service, file, before }] : [];
+  });
+  if (generated.length === 0) return [];
 
+  const services = generated.map(({ service }) => service);
   const { error } = await run([
     process.execPath,
     ownBinFile,
@@ -118,10 +122,14 @@ export async function refreshTableTypes(
     configFile,
     'db',
     'types',
-    spec.service,
+    ...services,
   ]);
-  if (error !== undefined) return `${basename(file)} is not refreshed: ${error}`;
-  return readFileSync(file, 'utf8') === before ? undefined : `${basename(file)} has the new table types.`;
+
+  const changed = generated.filter(({ file, before }) => readFileSync(file, 'utf8') !== before);
+  const lines = changed.map(({ file }) => `${basename(file)} has the new table types.`);
+  return error === undefined
+    ? lines
+    : [...lines, 'Not all table types are refreshed:', ...error.split('\n')];
 }
 
 /**

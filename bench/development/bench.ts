@@ -1,0 +1,90 @@
+import { mkdtempDisposableSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { findBaseline } from '../measure/baseline.ts';
+import { writeBenchmarkReport } from '../measure/report.ts';
+import { median, medianRatio, runRotatingRounds } from '../measure/rounds.ts';
+import { installProject, templateServiceCount } from './project.ts';
+import { measureFloorReloads, measureReloads, type Reloads } from './reload.ts';
+import { measureFloorCpuMs, measureServeCpuMs } from './start.ts';
+
+const sizes = [
+  { serviceCount: templateServiceCount, startRounds: 21, reloadRounds: 5 },
+  { serviceCount: 10 * templateServiceCount, startRounds: 7, reloadRounds: 1 },
+];
+
+const reloadFigures: Readonly<Record<string, (reloads: Reloads) => number>> = {
+  'a service is edited, until its old code is gone': ({ service }) => service.oldCodeGoneMs,
+  'a service is edited, until it has restarted': ({ service }) => service.allRestartedMs,
+  'a contract is edited, until all old code is gone': ({ contract }) => contract.oldCodeGoneMs,
+  'a contract is edited, until all have restarted': ({ contract }) => contract.allRestartedMs,
+};
+
+/** Measures what a developer waits for in a new project: the start of `serve`, and a reload by `--watch`. */
+export async function benchDevelopment(): Promise<void> {
+  const baseline = process.env.BASELINE === undefined ? undefined : findBaseline();
+  using folder = mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-bench-development-'));
+  const projectOf = (name: string): string => path.join(folder.path, name === 'floor' ? 'own' : name);
+
+  installProject(path.resolve(import.meta.dirname, '../..'), projectOf('own'));
+  if (baseline) installProject(baseline.root, projectOf(baseline.version));
+
+  const references = baseline ? ['floor', baseline.version] : ['floor'];
+  const candidates = ['own', ...references];
+  const titles = ['services', 'ms', "the floor's ms", ...references.map((name) => `/ ${name}`)];
+  const table = [`| | ${titles.join(' | ')} |`, `|---|${'---:|'.repeat(titles.length)}`];
+
+  for (const { serviceCount, startRounds, reloadRounds } of sizes) {
+    const start = (name: string): Promise<number> =>
+      name === 'floor'
+        ? measureFloorCpuMs(projectOf(name))
+        : measureServeCpuMs(projectOf(name), serviceCount);
+    const reload = (name: string): Promise<Reloads> =>
+      name === 'floor'
+        ? measureFloorReloads(projectOf(name))
+        : measureReloads(projectOf(name), serviceCount);
+
+    // The first runs fill the compile caches, and create the databases.
+    await runRotatingRounds(candidates, 1, start);
+    if (serviceCount === templateServiceCount) await runRotatingRounds(candidates, 1, reload);
+
+    const starts = await runRotatingRounds(candidates, startRounds, start);
+    table.push(rowOf(`\`serve\` to its first response, CPU | ${serviceCount}`, starts, (cpuMs) => cpuMs));
+
+    const reloads = await runRotatingRounds(candidates, reloadRounds, reload);
+    for (const [label, figureOf] of Object.entries(reloadFigures)) {
+      table.push(rowOf(`${label} | ${serviceCount}`, reloads, figureOf));
+    }
+  }
+
+  writeBenchmarkReport('development', [
+    { title: 'Results', lines: table },
+    { title: 'Method', lines: method },
+  ]);
+}
+
+/** The samples are those of this checkout, then of the floor, then of the baseline if there is one. */
+function rowOf<Sample>(
+  label: string,
+  samples: ReadonlyMap<string, readonly Sample[]>,
+  figureOf: (sample: Sample) => number,
+): string {
+  const [own = [], floor = [], ...others] = samples.values();
+  const times = [own, floor].map((each) => Math.round(median(each.map(figureOf))).toLocaleString('en'));
+  const ratios = [floor, ...others].map((reference) => medianRatio(own, reference, figureOf).toFixed(2));
+  return `| ${[label, ...times, ...ratios].join(' | ')} |`;
+}
+
+const method = [
+  '`npm run bench -- development` packs this checkout, and runs `holdfast init` in a new project with that',
+  'tarball. So it does for the checkout in `BASELINE`. The template has three services on SQLite, with two',
+  'instances each under `up --watch`. The larger size adds services that import the same contracts.',
+  '',
+  'Old code is gone when its last instance begins to drain. Orders are placed during each reload, and a',
+  'failed request ends the benchmark. The floor is [one process](../development/floor/main.ts) with Fastify,',
+  'Kysely, zod and one route at both sizes, under `node --watch`, which refuses requests while it restarts.',
+  '',
+  'All start from a warm compile cache, and take turns. Figures are medians, and ratios are taken within a',
+  `round. Rounds of starts: ${sizes.map(({ startRounds }) => startRounds).join(' and ')}.`,
+  `Rounds of reloads: ${sizes.map(({ reloadRounds }) => reloadRounds).join(' and ')}.`,
+];
