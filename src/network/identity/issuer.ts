@@ -1,4 +1,4 @@
-import { SignJWT } from 'jose';
+import { SignJWT } from 'jose/jwt/sign';
 import type { Clock } from '../../foundation/host/index.ts';
 import type { KeySet } from './keys.ts';
 

@@ -1,4 +1,5 @@
-import { decodeProtectedHeader, errors } from 'jose';
+import { decodeProtectedHeader } from 'jose/decode/protected_header';
+import * as errors from 'jose/errors';
 
 /** @internal Why a token was rejected, for an operator's log. It never contains the token. */
 export interface Rejection {

@@ -1,4 +1,6 @@
-import { errors, type JWTPayload, type JWTVerifyOptions, jwtVerify } from 'jose';
+import type { JWTPayload, JWTVerifyOptions } from 'jose';
+import * as errors from 'jose/errors';
+import { jwtVerify } from 'jose/jwt/verify';
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { KeySource } from './key-source.ts';

@@ -31,7 +31,7 @@ export function dataHomeOf(variables: Variables): DataHome | undefined {
 }
 
 export const isInDataFolder = ({ dataFolder, dataDir = dataFolder }: DataHome): boolean =>
-  realPathOf(dataDir) === realPathOf(dataFolder);
+  dataDir === dataFolder || realPathOf(dataDir) === realPathOf(dataFolder);
 
 /** The file in the data folder that has the time of the last backup, for services and monitoring. */
 export const lastBackupFileName = 'last-backup';

@@ -33,6 +33,7 @@ export {
   placesFolderName,
   type RecordedPlace,
   readRecordedPlace,
+  readRecordedPlaces,
   recordPlace,
   replaceRecordedPlaces,
 } from './places.ts';

@@ -74,14 +74,19 @@ function isOfEngines(home: DataHome, service: string, { database, server }: Reco
   return hasEngines && server === undefined && database === service;
 }
 
+/** Returns each service that has a record in this home, with its place. */
+export function readRecordedPlaces(home: DataHome): [service: string, place: RecordedPlace][] {
+  const names = existsSync(placesFolderOf(home)) ? readdirSync(placesFolderOf(home)) : [];
+  return names.flatMap((service) => {
+    const place = service.includes('.') ? undefined : readRecord(home, service);
+    return place === undefined ? [] : [[service, place]];
+  });
+}
+
 /** Returns the records as they are stored, by service. */
 export function listRecordedPlaces(home: DataHome): Record<string, RecordedPlace> {
-  const names = existsSync(placesFolderOf(home)) ? readdirSync(placesFolderOf(home)) : [];
-  const entries = names.flatMap((service) => {
-    const place = service.includes('.') ? undefined : readRecord(home, service);
-    return place === undefined ? [] : [[service, storedFormOf(home, place)] as const];
-  });
-  return Object.fromEntries(entries);
+  const stored = readRecordedPlaces(home).map(([service, place]) => [service, storedFormOf(home, place)]);
+  return Object.fromEntries(stored);
 }
 
 export function replaceRecordedPlaces(
