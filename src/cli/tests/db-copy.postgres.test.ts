@@ -129,19 +129,10 @@ it('moves the revocations of a gateway under up', async () => {
   expect(await askPostgres(select, env.DATABASE_URL)).toEqual([{ user_id: 'ada' }]);
 });
 
-async function usersAfterAdding(project, env, name) {
-  const running = await project.launch('serve', env);
-  expect(running.isReady, running.output()).toBe(true);
-  await running.add('staff', name);
-  const users = await running.list('staff');
-  await running.stop();
-  return users;
-}
-
 it('leaves the services on SQLite when it is killed, and can be repeated', async () => {
   const project = new UsersProject();
   const env = await postgres();
-  await usersAfterAdding(project, {}, 'ada');
+  await project.serveAndAdd({}, 'ada');
   const inForum = (sql) => {
     using forum = new DatabaseSync(join(project.data, 'data/forum/forum.sqlite'));
     forum.exec(sql);
@@ -164,9 +155,9 @@ it('leaves the services on SQLite when it is killed, and can be repeated', async
   await blocker.end();
 
   expect(await project.command('serve --data elsewhere', env)).toEqual(refuses(/unfinished copy of staff/));
-  expect(await usersAfterAdding(project, {}, 'bob')).toEqual(['ada', 'bob']);
+  expect(await project.serveAndAdd({}, 'bob')).toEqual(['ada', 'bob']);
   expect((await project.command('db copy', env)).code).toBe(0);
-  expect(await usersAfterAdding(project, env, 'cy')).toEqual(['ada', 'bob', 'cy']);
+  expect(await project.serveAndAdd(env, 'cy')).toEqual(['ada', 'bob', 'cy']);
 });
 
 it.each([{}, { DATA_DIR: 'volume' }])(
@@ -175,7 +166,7 @@ it.each([{}, { DATA_DIR: 'volume' }])(
     const project = new UsersProject();
     const env = { ...local, ...(await postgres()) };
     const folder = local.DATA_DIR ? join(project.path, 'volume') : join(project.data, 'data/staff');
-    await usersAfterAdding(project, local, 'ada');
+    await project.serveAndAdd(local, 'ada');
     await project.command('backup before.tgz', local);
     cpSync(join(folder, 'staff.sqlite'), join(project.path, 'stale'));
 
@@ -203,7 +194,7 @@ it.each([{}, { DATA_DIR: 'volume' }])(
 
     for (const [, line] of text.matchAll(/^ {2}(mv .*)$/gm)) execSync(line);
     await project.command(/^ {2}npx holdfast (.*)$/m.exec(text)[1], local);
-    expect(await usersAfterAdding(project, local, 'bob')).toEqual(['ada', 'bob']);
+    expect(await project.serveAndAdd(local, 'bob')).toEqual(['ada', 'bob']);
     expect(await project.command('db copy', env)).toEqual(refuses(/has changed since/));
   },
 );
@@ -218,10 +209,10 @@ it('ends a move that was interrupted after all rows were copied, but not in an o
   const project = new UsersProject();
   const env = await postgres();
   const rehearsal = await postgres();
-  await usersAfterAdding(project, {}, 'ada');
+  await project.serveAndAdd({}, 'ada');
   cpSync(project.data, join(project.path, 'rehearsal'), { recursive: true });
   expect((await project.command('db copy --data rehearsal', rehearsal)).code).toBe(0);
-  await usersAfterAdding(project, {}, 'bob');
+  await project.serveAndAdd({}, 'bob');
 
   await interruptLastStep(project, env);
   for (const variables of [{}, env])
@@ -229,26 +220,26 @@ it('ends a move that was interrupted after all rows were copied, but not in an o
   expect(await project.command('db copy', rehearsal)).toEqual(refuses(/has an earlier copy/));
 
   expect((await project.command('db copy', env)).code).toBe(0);
-  expect(await usersAfterAdding(project, env, 'cy')).toEqual(['ada', 'bob', 'cy']);
+  expect(await project.serveAndAdd(env, 'cy')).toEqual(['ada', 'bob', 'cy']);
 });
 
 it('goes on with SQLite after an interrupted move and db accept', async () => {
   const project = new UsersProject();
-  await usersAfterAdding(project, {}, 'ada');
+  await project.serveAndAdd({}, 'ada');
   await interruptLastStep(project, await postgres());
 
   await project.command('db accept');
-  expect(await usersAfterAdding(project, {}, 'bob')).toEqual(['ada', 'bob']);
+  expect(await project.serveAndAdd({}, 'bob')).toEqual(['ada', 'bob']);
 });
 
 it('does not take the real files in a rehearsal that has kept DATA_DIR', async () => {
   const project = new UsersProject();
   const local = { DATA_DIR: 'volume' };
-  await usersAfterAdding(project, local, 'ada');
+  await project.serveAndAdd(local, 'ada');
 
   const copy = await project.command('db copy --data rehearsal', { ...local, ...(await postgres()) });
   expect(copy).toEqual(refuses(/staff.sqlite without --data too/));
-  expect(await usersAfterAdding(project, local, 'bob')).toEqual(['ada', 'bob']);
+  expect(await project.serveAndAdd(local, 'bob')).toEqual(['ada', 'bob']);
 });
 
 it('moves a DATABASE_FILE that has the tables of one service and of serve', async () => {
@@ -279,7 +270,7 @@ it('moves a DATABASE_FILE that has the tables of one service and of serve', asyn
 it('refuses a file that two services share', async () => {
   const project = new UsersProject();
   const local = { DATABASE_FILE: join(project.path, 'app.db') };
-  await usersAfterAdding(project, local, 'ada');
+  await project.serveAndAdd(local, 'ada');
 
   const copy = await project.command('db copy', { ...local, ...(await postgres()) });
   expect(copy).toEqual(refuses(/staff, forum share .*app.db/));

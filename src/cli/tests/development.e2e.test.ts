@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { renameSync, rmSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
@@ -102,6 +102,45 @@ it('--watch routes a new operation, and keeps the routes of a broken config', as
   expect(await get('/added')).toBe('200 7');
   expect((await folder.row('gateway')).restarts).toBe(0);
 }, 600_000);
+
+it('--watch restarts services side by side, and refreshes the types of all whose migrations run', async () => {
+  const names = ['one', 'two', 'bad'];
+  const services = Object.fromEntries(names.map((name) => [name, { module: `./${name}.ts` }]));
+  const folder = new TestFolder(`export default { services: ${JSON.stringify(services)},
+    registry: false, gateway: false, collector: false, console: false };`);
+  onTestFinished(() => folder.close());
+  folder.write('package.json', '{"type":"module"}');
+  folder.write('shared.ts', 'export const later = async () => [];');
+  for (const name of names) {
+    folder.write(
+      `${name}.ts`,
+      `import { later } from './shared.ts';
+      const migrations = ['CREATE TABLE ${name} (a TEXT)', ...(await later('${name}'))];
+      export default { name: '${name}', database: { migrations } };`,
+    );
+  }
+  await folder.run('db', 'types');
+  const up = await folder.up(['--watch']);
+  await up.sees(/Watching for changes/, watchTimeoutMs);
+
+  // No service finishes loading until the new code of all has begun to load.
+  folder.write(
+    'shared.ts',
+    `import { existsSync, writeFileSync } from 'node:fs';
+    import { setTimeout } from 'node:timers/promises';
+    export async function later(name) {
+      writeFileSync(name + '.loading', '');
+      while (!${JSON.stringify(names)}.every((each) => existsSync(each + '.loading'))) await setTimeout(20);
+      return ['ALTER TABLE ' + name.replace('bad', 'absent') + ' ADD COLUMN added TEXT'];
+    }`,
+  );
+  await up.sees(/Not all table types are refreshed:\n.*bad: /, watchTimeoutMs);
+
+  for (const name of ['one', 'two']) {
+    expect(up.out).toContain(`${name} runs the new code`);
+    expect(readFileSync(join(folder.path, `${name}.tables.ts`), 'utf8')).toContain('added');
+  }
+});
 
 it('--watch applies an edit that was saved before it began to watch', async () => {
   const { folder, get } = project();

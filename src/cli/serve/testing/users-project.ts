@@ -53,6 +53,16 @@ export class UsersProject extends TestFolder {
     return { code, text: cli.out + cli.err };
   }
 
+  /** Adds a user under `serve`, stops it, and returns all users. */
+  async serveAndAdd(env: Variables, name: string): Promise<unknown> {
+    const running = await this.launch('serve', env);
+    expect(running.isReady, running.output()).toBe(true);
+    await running.add('staff', name);
+    const users = await running.list('staff');
+    await running.stop();
+    return users;
+  }
+
   /** Resolves when both services respond, or one has logged an error. */
   async launch(way: WayOfRunning, env: Variables = {}): Promise<RunningUsers> {
     const ports = [await freePort(), await freePort()];
