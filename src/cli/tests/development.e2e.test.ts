@@ -142,6 +142,28 @@ it('--watch restarts services side by side, and refreshes the types of all whose
   }
 });
 
+it('--watch stops no service for code that was broken after its check', async () => {
+  const folder = new TestFolder(`export default { services: { notes: { module: './notes.ts' } },
+    registry: { port: 0, main: new URL('./registry.ts', import.meta.url) },
+    gateway: false, collector: false, console: false };`);
+  onTestFinished(() => folder.close());
+  folder.write('package.json', '{"type":"module"}');
+  folder.write('shared.ts', 'export {};');
+  folder.write('notes.ts', "import './shared.ts'; export default { name: 'notes' };");
+  const registryMain = import.meta.resolve('../../servers/registry/main.ts');
+  folder.write('registry.ts', `import './shared.ts'; await import('${registryMain}');`);
+  const up = await folder.up(['--watch']);
+  await up.sees(/Watching for changes/, watchTimeoutMs);
+  const { pid } = await folder.row('notes-1');
+
+  // The service waits for the registry, whose new code breaks the file that both import.
+  const breaksItself = `import { writeFileSync } from 'node:fs';
+    writeFileSync(import.meta.filename, 'export const broken = ;');`;
+  folder.write('shared.ts', breaksItself);
+  await up.sees(/notes is not restarted/, watchTimeoutMs);
+  expect(await folder.row('notes-1')).toMatchObject({ pid, state: 'ready' });
+});
+
 it('--watch applies an edit that was saved before it began to watch', async () => {
   const { folder, get } = project();
   const up = folder.start(['up', '--watch']);
