@@ -76,8 +76,8 @@ it('a connection that is reset while gRPC is loading disturbs no other', async (
   expect(await statusOfCall(service)).toBe('0');
 });
 
-it('closes the connection and goes on serving HTTP if gRPC cannot be loaded', async () => {
-  const { service, loading, isLoading } = await stage();
+it('closes the connection if gRPC cannot be loaded, and tries again for the next', async () => {
+  const { service, forwardGrpc, loading, isLoading } = await stage();
   const socket = connectTcp(service.port, '127.0.0.1').resume();
   socket.write(preface);
   await isLoading();
@@ -85,4 +85,7 @@ it('closes the connection and goes on serving HTTP if gRPC cannot be loaded', as
   loading.reject(new Error('no such file'));
   await once(socket, 'close');
   expect((await fetch(`${service.address}/ready`)).status).toBe(200);
+
+  forwardGrpc.mockResolvedValue((call) => call.endWith({ 'grpc-status': '0' }));
+  expect(await statusOfCall(service)).toBe('0');
 });

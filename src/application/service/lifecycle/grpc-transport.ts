@@ -86,6 +86,8 @@ export class LazyGrpcServerTransport {
       const transport = await this.load();
       if (!socket.destroyed) transport.accept(socket);
     } catch (error) {
+      // The next connection tries again.
+      this.#loading = undefined;
       this.#log.error({ status: 'error', error });
       socket.destroy();
     }
