@@ -1,2 +1,2 @@
-export function registerSourceHooks(): void;
+export function registerResolveHook(): void;
 export function registerModuleHooks(): void;

@@ -4,20 +4,25 @@ import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { chunkFolderUrl, openFreshSharedBuild } from './build-file.mjs';
 
-const own = ['src/', 'dist/'].map((folder) => new URL(`../../${folder}`, import.meta.url).href);
+const sourceFolder = new URL('../../src/', import.meta.url).href;
+const compiledFolder = new URL('../../dist/', import.meta.url).href;
 const dependency = /\/node_modules\/(?:kysely|zod|jose|@bufbuild\/protobuf|@connectrpc\/connect)\//;
 const relative = /^\.\.?\/[\w./-]+\.[jt]s$/;
 
-const isKnown = (url) => url.startsWith(own[0]) || url.startsWith(own[1]) || dependency.test(url);
+const isKnown = (url) =>
+  url.startsWith(sourceFolder) || url.startsWith(compiledFolder) || dependency.test(url);
 
 /** For a process that runs the sources. */
-export function registerSourceHooks() {
-  module.registerHooks({ resolve, load });
+export function registerResolveHook() {
+  module.registerHooks({ resolve });
 }
 
 export function registerModuleHooks() {
   const build = mustRunSources() ? undefined : openFreshSharedBuild();
-  if (build === undefined) return registerSourceHooks();
+  if (build === undefined) {
+    module.registerHooks({ resolve, load });
+    return;
+  }
 
   module.registerHooks({ resolve, load: (url, context, next) => loadFromBuild(build, url, context, next) });
   process.once('uncaughtExceptionMonitor', () => {
@@ -52,11 +57,11 @@ function resolve(specifier, context, nextResolve) {
 
 /**
  * Node reads a module into a buffer and then decodes it, which takes much longer than reading it as text. The
- * other hooks still see the module, and Node uses the source that it is given.
+ * files of dependencies are left to Node, because a user's own hooks may instrument or replace them.
  */
 function load(url, context, nextLoad) {
-  if (context.format !== 'module' || !isKnown(url)) return nextLoad(url, context);
-  return nextLoad(url, { ...context, source: fs.readFileSync(fileURLToPath(url), 'utf8') });
+  if (context.format !== 'module' || !url.startsWith(compiledFolder)) return nextLoad(url, context);
+  return { format: 'module', source: fs.readFileSync(fileURLToPath(url), 'utf8'), shortCircuit: true };
 }
 
 /**
