@@ -91,7 +91,7 @@ function rowOf<Sample>(
 
 const method = [
   '`npm run bench -- development` packs this checkout, and runs `holdfast init` in a new project with that',
-  'tarball. So it does for the checkout in `BASELINE`. The template has three services on SQLite, with two',
+  'tarball, and likewise for the checkout in `BASELINE`. The template has three services on SQLite, with two',
   'instances each under `up --watch`. The larger size adds services that import the same contracts.',
   '',
   'Old code is gone when its last instance begins to drain. Orders are placed during each reload, and a',
