@@ -102,6 +102,6 @@ const method = [
   'Figures are medians, and ratios are taken within a round.',
   ...sizes.map(
     ({ serviceCount, startRounds, reloadRounds }) =>
-      `At ${serviceCount} services, the start has ${startRounds} rounds, and the reloads have ${reloadRounds}.`,
+      `Rounds at ${serviceCount} services: ${startRounds} of the start, and ${reloadRounds} of the reloads.`,
   ),
 ];

@@ -10,7 +10,7 @@ const reporter = `
   const report = () => console.log('loaded', JSON.stringify([urls, process.moduleLoadList]), 'end');
   process.on('SIGUSR2', report);`;
 
-it('serve starts without gRPC, the registry or the fetch client of Node, and loads no file twice', async () => {
+it("serve starts without gRPC, the registry or Node's fetch, and loads no file twice", async () => {
   const folder = createTestAppFolder();
   onTestFinished(() => folder.close());
   folder.write('reporter.mjs', reporter);

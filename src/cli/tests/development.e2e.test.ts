@@ -103,7 +103,7 @@ it('--watch routes a new operation, and keeps the routes of a broken config', as
   expect((await folder.row('gateway')).restarts).toBe(0);
 }, 600_000);
 
-it('--watch restarts services side by side, and refreshes the types of all whose migrations run', async () => {
+it('--watch restarts services side by side, and refreshes all types that it can', async () => {
   const names = ['one', 'two', 'bad'];
   const services = Object.fromEntries(names.map((name) => [name, { module: `./${name}.ts` }]));
   const folder = new TestFolder(`export default { services: ${JSON.stringify(services)},
