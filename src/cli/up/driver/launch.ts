@@ -9,9 +9,6 @@ import {
 /** preload.mjs is not compiled, so it is in `src` in the published package too. */
 const preload = new URL('../../../../src/cli/preload.mjs', import.meta.url).href;
 
-/** Node's arguments that shorten the start of a process. */
-export const preloadNodeArguments = ['--import', preload];
-
 /** Node's arguments that let a user's own program import TypeScript. */
 export const typeScriptLoaderNodeArguments = [
   '--import',
@@ -45,5 +42,5 @@ export function launchProcess(
 
 export function nodeArguments({ main, args, role }: ProcessSpec): string[] {
   const loader = role === 'service' ? typeScriptLoaderNodeArguments : [];
-  return [...preloadNodeArguments, ...loader, fileURLToPath(main), ...args];
+  return ['--import', preload, ...loader, fileURLToPath(main), ...args];
 }

@@ -7,7 +7,6 @@ import { isGeneratedTableTypes, tableTypesFileOf } from '../../db-types.ts';
 import type { VariableChanges } from '../../env-file.ts';
 import { limits } from '../../limits.ts';
 import { ownBinFile } from '../../own-command.ts';
-import { preloadNodeArguments } from '../driver/launch.ts';
 import type { ConfigContents } from './config-contents.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
@@ -16,9 +15,13 @@ export interface ServiceSourceFiles {
   readonly error: string | undefined;
 }
 
+// The running `up` of an earlier release may load this file, and its `launch.ts` does not export this URL.
+const preload = new URL('../../../../src/cli/preload.mjs', import.meta.url).href;
+
 const commandOf = (program: URL): string[] => [
   process.execPath,
-  ...preloadNodeArguments,
+  '--import',
+  preload,
   fileURLToPath(program),
 ];
 
