@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findBaseline } from '../measure/baseline.ts';
 import { writeBenchmarkReport } from '../measure/report.ts';
-import { median, medianRatio, rotateCandidatesForRound, runRotatingRounds } from '../measure/rounds.ts';
+import { median, medianRatio, runRotatingRounds, runRoundsAtOnce } from '../measure/rounds.ts';
 import { installProject, templateServiceCount } from './project.ts';
 import { measureFloorReloads, measureReloads, type Reloads } from './reload.ts';
 import { measureFloorCpuMs, measureServeCpuMs } from './start.ts';
@@ -45,10 +45,10 @@ export async function benchDevelopment(): Promise<void> {
         : measureReloads(projectOf(name), serviceCount);
 
     // The first runs fill the compile caches, and create the databases.
-    await runAtOnce(candidates, 1, start);
+    await runRoundsAtOnce(candidates, 1, start);
     if (serviceCount === templateServiceCount) await runRotatingRounds(candidates, 1, reload);
 
-    const starts = await runAtOnce(candidates, startRounds, start);
+    const starts = await runRoundsAtOnce(candidates, startRounds, start);
     table.push(rowOf(`\`serve\` to its first response, CPU | ${serviceCount}`, starts, (cpuMs) => cpuMs));
 
     const reloads = await runRotatingRounds(candidates, reloadRounds, reload);
@@ -61,20 +61,6 @@ export async function benchDevelopment(): Promise<void> {
     { title: 'Results', lines: table },
     { title: 'Method', lines: method },
   ]);
-}
-
-/** The speed of a shared machine changes from one start to the next by more than two releases differ. */
-async function runAtOnce(
-  candidates: readonly string[],
-  rounds: number,
-  run: (name: string) => Promise<number>,
-): Promise<ReadonlyMap<string, readonly number[]>> {
-  const samples = new Map(candidates.map((name): [string, number[]] => [name, []]));
-  for (let round = 1; round <= rounds; round++) {
-    const order = rotateCandidatesForRound(round, candidates);
-    await Promise.all(order.map(async (name) => samples.get(name)?.push(await run(name))));
-  }
-  return samples;
 }
 
 /** The samples are those of this checkout, then of the floor, then of the baseline if there is one. */

@@ -62,21 +62,33 @@ export function runBenchmarkRounds<Measured extends ThroughputSample>(
  * Runs all candidates at the same time in each round. That suits releases of one program, which differ less
  * than a shared machine's speed does from second to second.
  */
-export async function runSimultaneousRounds<Measured extends ThroughputSample>(
+export async function runRoundsAtOnce<Measured>(
   candidates: readonly string[],
   rounds: number,
-  run: (name: string) => Promise<Measured>,
+  run: (name: string, round: number) => Promise<Measured>,
 ): Promise<ReadonlyMap<string, readonly Measured[]>> {
   const samples = new Map<string, Measured[]>(candidates.map((name) => [name, []]));
   for (let round = 1; round <= rounds; round++) {
     const runs = rotateCandidatesForRound(round, candidates).map(async (name) => {
-      const sample = await run(name);
-      printThroughputSample(round, name, sample);
+      const sample = await run(name, round);
       samples.get(name)?.push(sample);
     });
     await Promise.all(runs);
   }
   return samples;
+}
+
+/** Like `runRoundsAtOnce`, and prints each sample. */
+export function runSimultaneousRounds<Measured extends ThroughputSample>(
+  candidates: readonly string[],
+  rounds: number,
+  run: (name: string) => Promise<Measured>,
+): Promise<ReadonlyMap<string, readonly Measured[]>> {
+  return runRoundsAtOnce(candidates, rounds, async (name, round) => {
+    const sample = await run(name);
+    printThroughputSample(round, name, sample);
+    return sample;
+  });
 }
 
 export function printThroughputSample(round: number, name: string, sample: ThroughputSample): void {
