@@ -158,3 +158,17 @@ it('replays a log of 0.11.0, with the Dates and Sets that JSON has changed', asy
   expect(await repeat('last')).toBe(7);
   expect(await repeat('new')).toBe(8);
 });
+
+// The entry for the rules of version 3 came first. Ann paid 1 (with the key "in-snapshot") and Bo 10, and a
+// snapshot followed. Then Cy paid 100 ("last") and Di 1,000. Bo and Di had generated keys.
+it('replays a log of 0.12.0, with its rules and both kinds of keys', async () => {
+  const folder = await folderOfRelease('0.12.0');
+  const port = await freePort();
+  const { state, status } = await startReplica(till, folder, port, [port]);
+
+  await expect.poll(() => state.read()).toEqual({ paid: 1_111, payers: ['ann', 'bo', 'cy', 'di'] });
+  expect(await status()).toMatchObject({ logId: 'd701b1454051' });
+  expect(await state.propose({ pay: 1, by: 'ann' }, { key: 'in-snapshot' })).toBe(1);
+  expect(await state.propose({ pay: 100, by: 'cy' }, { key: 'last' })).toBe(111);
+  expect(await state.propose({ pay: 10_000, by: 'ed' })).toBe(11_111);
+});
