@@ -32,11 +32,8 @@ export const randomHexId = ({ random }: Pick<Host, 'random'>): string =>
 export const transactionNotFoundError = (id: string): HoldfastError =>
   new HoldfastError('not_found', `There is no transaction ${String(id).slice(0, 64)}.`);
 
-const takeStepLock = new PlatformStatement(
-  'postgresql',
-  'SELECT WHERE pg_advisory_xact_lock_shared(?) IS NULL',
-  'deferred',
-);
+export const takeStepLockSql = 'SELECT pg_advisory_xact_lock_shared(?)';
+const takeStepLock = new PlatformStatement('postgresql', takeStepLockSql, 'deferred');
 
 /** The transactions of one service. All its instances share the log, and write by compare-and-set. */
 export class TransactionLog {
@@ -194,8 +191,10 @@ export class TransactionLog {
   /** Whether the database transaction of a local step is still open. */
   async isHeld(id: string): Promise<boolean> {
     if (this.isSqlite) return false;
-    const rows = await this.#query('SELECT 1 WHERE NOT pg_try_advisory_xact_lock(?)', [lockOf(id)]);
-    return rows.length > 0;
+
+    const tryLockSql = 'SELECT pg_try_advisory_xact_lock(?) AS free';
+    const [lock] = await this.#query<{ free: boolean }>(tryLockSql, [lockOf(id)]);
+    return lock?.free === false;
   }
 
   async countStuck(): Promise<number> {

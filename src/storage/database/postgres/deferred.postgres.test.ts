@@ -89,7 +89,7 @@ describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform'
       WHERE locktype = 'advisory' AND datname = current_database()`;
 
     await db.transaction().execute(async (tx) => {
-      await sql`SELECT WHERE pg_advisory_xact_lock(1) IS NULL`.execute(bookkeeping(tx, kind));
+      await sql`SELECT pg_advisory_xact_lock(1)`.execute(bookkeeping(tx, kind));
       await expect.poll(async () => (await askPostgres(locks, url)).length).toBe(1);
     });
   });

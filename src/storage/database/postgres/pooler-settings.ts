@@ -10,8 +10,8 @@ export const poolerSettingsSql = `ARRAY(SELECT ARRAY[name, current_setting(name)
   || ARRAY[['session_authorization', current_setting('session_authorization')],
     ['role', current_setting('role')]]`;
 
-/** Takes the result of `poolerSettingsSql`. The command returns no row. */
+/** Takes the result of `poolerSettingsSql`. */
 export function restorePoolerSettingsSql(settings: readonly (readonly string[])[]): string {
   const calls = settings.map((setting) => `set_config(${setting.map(pg.escapeLiteral).join(', ')}, false)`);
-  return `SELECT WHERE ARRAY[${calls.join(', ')}] IS NULL`;
+  return `SELECT ${calls.join(', ')}`;
 }

@@ -57,7 +57,7 @@ export class ServiceSessionSettings implements SemaphorePermitHolder {
     this.settings = settings;
     this.inTransaction = unset.map(([name, value]) => `SET LOCAL ${name} = ${value}`);
     this.inStatement = unset.map(
-      ([name, value]) => `SELECT WHERE set_config('${name}', ${pg.escapeLiteral(value)}, true) IS NULL`,
+      ([name, value]) => `SELECT set_config('${name}', ${pg.escapeLiteral(value)}, true)`,
     );
     this.inSessionSql = [...settings].map(([name, value]) => `SET ${name} = ${value}`).join('; ');
     this.restoreSessionSql = [

@@ -26,9 +26,8 @@ const valuesOf = (settings: readonly string[]): string =>
 
 const assign = (name: string, value: string): string => `set_config('${name}', ${value}, true)`;
 
-/** The command returns no row. */
-const commandOf = (assignments: readonly string[]): string =>
-  `SELECT WHERE ARRAY[${assignments.join(', ')}] IS NULL`;
+/** The calls are in the select list, because the planner may decide a condition without evaluating it. */
+const commandOf = (assignments: readonly string[]): string => `SELECT ${assignments.join(', ')}`;
 
 /** An expression for the values that `applyPlatformSettingsSql` takes. */
 export const initialPostgresSettingsSql: string = valuesOf(initialNames);
