@@ -2,9 +2,13 @@ import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellQuote } from '../foundation/std/index.ts';
+import { commandsForRunning, npm } from './package-commands.ts';
 
-/** Messages name commands like this. Where Holdfast is not installed, it would fetch an unrelated package. */
-export const installedCommand = 'npx holdfast';
+/**
+ * Messages name commands like this, and the terminal's output replaces it with `ownCommand()`. As it stands,
+ * it would be refused in a project of pnpm, and would fetch an unrelated package where Holdfast is missing.
+ */
+export const installedCommand = npm.holdfast;
 
 const binPath = 'src/cli/bin.mjs';
 /** bin.mjs is not compiled, so it is in `src` in the published package too. */
@@ -18,7 +22,7 @@ export function ownCommand(environment: NodeJS.ProcessEnv = process.env, folder 
   // npm separates the values of a repeated option with an empty line.
   const options = packages?.split('\n\n').map((source) => `--package ${shellQuote(source)}`);
   if (packages) return `npx ${options?.join(' ')} holdfast`;
-  if (isInstalledFor(folder)) return installedCommand;
+  if (isInstalledFor(folder)) return commandsForRunning(folder, environment).holdfast;
 
   // Package managers add a node_modules/.bin to the path for one command only.
   const folders = PATH.split(delimiter).filter((each) => !each.includes('node_modules'));

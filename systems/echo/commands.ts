@@ -59,7 +59,7 @@ async function reach(context: CommandContext, url: string, body?: unknown): Prom
       headers: key === undefined ? {} : { 'x-holdfast-key': key },
     });
   } catch (cause) {
-    const hint = context.running ? '' : ' Nothing runs: start it with `npm start` or `npx holdfast up`.';
+    const hint = context.running ? '' : ' Nothing runs: start it with `npx holdfast up`.';
     context.complain(`${new URL(url).origin} cannot be reached (${(cause as Error).message}).${hint}`);
     return undefined;
   }

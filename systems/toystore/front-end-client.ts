@@ -36,7 +36,7 @@ export function describeFailure(
 ): string {
   if (status !== undefined) return `${reason ?? 'no reason given'} (${status})`;
 
-  const hint = context.running ? '' : ' Nothing runs: start it with `npm start` or `npx holdfast up`.';
+  const hint = context.running ? '' : ' Nothing runs: start it with `npx holdfast up`.';
   return `${context.addressOf('toystore')} cannot be reached (${reason}).${hint}`;
 }
 

@@ -1,11 +1,17 @@
+import { dirname } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
 import {
   checkOutRelease,
   compareReleases,
+  type DeclaredRelease,
+  MissingPgliteError,
+  pglitePackageName,
   type ReleaseChange,
   readReleaseDeclarations,
 } from '../../operations/releases/index.ts';
+import { testedPackageVersions } from '../init/manifest.ts';
 import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
+import { commandsForInstalling } from '../package-commands.ts';
 import { requireProject } from '../project.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 
@@ -14,7 +20,12 @@ export const runDiffCommand: CliCommandHandler = async (invocation) => {
   const { options, out, err, environment } = invocation;
   const { configFile } = await requireProject(invocation);
   const [before, after] = await runInterruptibly(environment, () => readReleases(invocation, configFile));
-  const all = await compareReleases(before, after);
+  const home = dirname(configFile);
+  const all = await compareReleases(before, after, home).catch((error: unknown) => {
+    throw error instanceof MissingPgliteError
+      ? commandError(missingPgliteMessage(home, environment))
+      : error;
+  });
 
   const acceptedIds = options.accept?.match(/[^,\s]+/g) ?? ([] as string[]);
   const changes = all.filter(({ id }) => !acceptedIds.includes(id));
@@ -30,11 +41,20 @@ export const runDiffCommand: CliCommandHandler = async (invocation) => {
   return isSafe ? exitCodes.fine : exitCodes.failed;
 };
 
+function missingPgliteMessage(home: string, environment: NodeJS.ProcessEnv): string {
+  const { addForDevelopment } = commandsForInstalling(home, environment);
+  const version = testedPackageVersions()[pglitePackageName];
+  return (
+    'The migrations have to be checked on PostgreSQL, for which diff needs PGlite. Install it with:\n' +
+    `${addForDevelopment} ${pglitePackageName}@${version}`
+  );
+}
+
 async function readReleases(
   { args: [old = ''], folder, environment, err }: CommandInvocation,
   configFile: string,
-): Promise<Parameters<typeof compareReleases>> {
-  const read = (file: string, which: string): ReturnType<typeof readReleaseDeclarations> =>
+): Promise<[before: DeclaredRelease, after: DeclaredRelease]> {
+  const read = (file: string, which: string): Promise<DeclaredRelease> =>
     readReleaseDeclarations(file, environment).catch((error: unknown) => {
       throw commandError(`The ${which} release cannot be loaded. ${describeError(error)}`);
     });

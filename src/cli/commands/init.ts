@@ -6,6 +6,7 @@ import { withPnpmVersionOf } from '../init/pnpm-version.ts';
 import { exampleSystemNames, newProjectFiles, type ProjectFiles } from '../init/project.ts';
 import { addHoldfastDependency } from '../init/source.ts';
 import { type CliCommandHandler, commandError, exitCodes, UsageError } from '../invocation.ts';
+import { commandsForInstalling, npm, type PackageCommands } from '../package-commands.ts';
 import { suggestName } from '../terminal/text.ts';
 import { configFileNames } from '../workspace.ts';
 
@@ -23,6 +24,7 @@ export const runInitCommand: CliCommandHandler = async ({
   args: [name = '.'],
   options: { example },
   folder,
+  environment,
   out,
   err,
 }) => {
@@ -38,6 +40,8 @@ export const runInitCommand: CliCommandHandler = async ({
     const manifest = packageJsonFor(basename(target), files, holdfast ?? addHoldfastDependency(files));
     files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
     files.set('Dockerfile', withPnpmVersionOf(target, String(files.get('Dockerfile'))));
+    const manager = commandsForInstalling(target, environment);
+    files.set('README.md', withCommandsOf(manager, String(files.get('README.md'))));
     const kept = keepable.filter(exists);
     for (const file of kept) files.delete(file);
     const conflicts = [...new Set([...configFileNames, ...files.keys()])].filter(exists);
@@ -52,7 +56,7 @@ export const runInitCommand: CliCommandHandler = async ({
     );
     out.line('Next:');
     if (target !== folder) out.exact(`  cd ${/^[\w./-]+$/.test(name) ? name : JSON.stringify(name)}`);
-    for (const step of nextSteps(manifest, existing)) out.verbatim(`  ${step}`);
+    for (const step of nextSteps(manager, manifest, existing)) out.verbatim(`  ${step}`);
     if (kept.includes('.gitignore')) out.line('Add .holdfast/ and .env to .gitignore: they hold secrets.');
     return exitCodes.fine;
   } catch (error) {
@@ -68,6 +72,11 @@ function readManifest(file: string): Partial<ProjectPackageJson> {
   }
 }
 
+/** Rewrites the commands in a Markdown text, which are written for npm. */
+function withCommandsOf(manager: PackageCommands, text: string): string {
+  return text.replaceAll(npm.holdfast, manager.holdfast).replaceAll('`npm ', `\`${manager.name} `);
+}
+
 function write(target: string, files: ProjectFiles): void {
   for (const [name, content] of files) {
     const file = join(target, name);
@@ -80,11 +89,12 @@ function write(target: string, files: ProjectFiles): void {
  * Returns the next steps to print. An existing package.json is left alone, so they list what to add to it.
  */
 function nextSteps(
+  manager: PackageCommands,
   wanted: ProjectPackageJson,
   existing: Partial<ProjectPackageJson> | undefined,
 ): string[] {
-  const drill = 'npx holdfast drill kill      # in a second terminal';
-  if (existing === undefined) return ['npm install', 'npm start', drill];
+  const drill = `${manager.holdfast} drill kill      # in a second terminal`;
+  if (existing === undefined) return [`${manager.name} install`, `${manager.name} start`, drill];
   const has = { ...existing.dependencies, ...existing.devDependencies };
   const install = (command: string, packages: ProjectPackageJson['dependencies']): string[] => {
     const missing = Object.entries(packages).filter(([name]) => !(name in has));
@@ -93,9 +103,9 @@ function nextSteps(
       : [`${command} ${missing.map((each) => `"${each.join('@')}"`).join(' ')}`];
   };
   return [
-    ...install('npm install', wanted.dependencies),
-    ...install('npm install --save-dev', wanted.devDependencies),
-    'npx holdfast up --watch',
+    ...install(manager.add, wanted.dependencies),
+    ...install(manager.addForDevelopment, wanted.devDependencies),
+    `${manager.holdfast} up --watch`,
     drill,
   ];
 }

@@ -5,6 +5,7 @@ import type { Topology } from '../../operations/topology/index.ts';
 import { type Monorepo, monorepoOf, readPackageManifest } from '../init/monorepo.ts';
 import { withPnpmVersionOf } from '../init/pnpm-version.ts';
 import { holdfastPackageFolder } from '../init/project.ts';
+import { commandsForInstalling } from '../package-commands.ts';
 
 /** The programs that the official Node image has. */
 const basePrograms = ['node', 'npm', 'npx', 'sh', 'bash', 'holdfast'];
@@ -91,9 +92,11 @@ function outsideDependencies(folder: string, context: string): string[] {
     const fromContext = relative(context, resolve(folder, path ?? '.'));
     const isInside = !fromContext.startsWith('..') && !isAbsolute(fromContext) && !isAbsolute(path ?? '.');
     if (isInside) return [];
+
+    const { add } = commandsForInstalling(folder, process.env);
     return [
       `The image cannot be built yet: ${name} is installed from a path outside the project.`,
-      `Put the tarball from \`npm pack\` beside package.json, and run: npm install ./${name}-*.tgz`,
+      `Put the tarball from \`npm pack\` beside package.json, and run: ${add} ./${name}-*.tgz`,
     ];
   });
 }

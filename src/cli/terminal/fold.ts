@@ -2,7 +2,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { limits } from '../limits.ts';
 
 /** Commands and JSON are not wrapped, so that they can be copied. */
-const words = /npx holdfast \S+|\S+/g;
+const words = /(?:npx|pnpm) holdfast \S+|\S+/g;
 const json = /^[[{"]/;
 
 /**

@@ -35,7 +35,9 @@ it('keeps the package.json of a CommonJS project, and marks its own files as ES 
   expect(code).toBe(0);
   expect(read('package.json')).toBe('{"dependencies":{"holdfast":"file:x.tgz"}}');
   expect(files()).toEqual(expect.arrayContaining(['holdfast.config.mts', 'app/package.json']));
-  expect(out).toMatch(/npm install --save-dev "@types\/node@\S+" "typescript@\S+"/);
+  expect(out).toMatch(
+    /npm install --save-dev "@electric-sql\/pglite@\S+" "@types\/node@\S+" "typescript@\S+"/,
+  );
 });
 
 it('gives an example its own dependencies, no tests, and no holdfast from a registry', async () => {

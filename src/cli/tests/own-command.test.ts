@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { createFolderWith } from '../../foundation/typescript/testing/index.ts';
 import { ownBinFile, ownCommand } from '../own-command.ts';
+import { commandsForInstalling } from '../package-commands.ts';
 import { TestFolder } from '../testing/harness.ts';
 
 it('names npx holdfast only where that is this project', () => {
@@ -21,6 +22,29 @@ it('names npx holdfast only where that is this project', () => {
 
   symlinkSync(ownBinFile, join(unrelated, 'holdfast'));
   expect(ownCommand({ PATH: unrelated }, unrelated)).toBe('holdfast');
+});
+
+it.each([
+  ['a lock file', { 'pnpm-lock.yaml': '' }],
+  ['packageManager', { 'package.json': '{ "packageManager": "pnpm@12.0.0" }', 'package-lock.json': '' }],
+  ['devEngines', { 'package.json': '{ "devEngines": { "packageManager": [{ "name": "pnpm" }] } }' }],
+])('names pnpm in a project that has it by %s, unless npm started Holdfast', (_, files) => {
+  const root = createFolderWith({
+    ...files,
+    'node_modules/holdfast/src/cli/bin.mjs': '',
+    'app/package.json': '{}',
+    'apart/package-lock.json': '',
+  });
+  const app = join(root, 'app');
+  const apart = join(root, 'apart');
+  const byNpm = { npm_config_user_agent: 'npm/11.0.0 node/v26.2.0' };
+  const byPnpm = { npm_config_user_agent: 'pnpm/12.0.0 npm/? node/?' };
+
+  expect(ownCommand({}, app)).toBe('pnpm holdfast');
+  expect(ownCommand(byNpm, app)).toBe('npx holdfast');
+  expect(commandsForInstalling(app, byNpm).add).toBe('pnpm add');
+  expect(ownCommand({}, apart)).toBe('npx holdfast');
+  expect(ownCommand(byPnpm, apart)).toBe('pnpm holdfast');
 });
 
 it('prints a command that works in a folder without Holdfast', async () => {

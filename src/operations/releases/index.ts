@@ -7,3 +7,5 @@ export { checkOutRelease } from './checkout.ts';
 export type { ReleaseChange } from './compare/change.ts';
 export { compareReleases } from './compare/releases.ts';
 export { readReleaseDeclarations } from './declarations/read.ts';
+export type { DeclaredRelease } from './declarations/wire.ts';
+export { MissingPgliteError, pglitePackageName } from './scratch/pglite.ts';

@@ -49,9 +49,7 @@ async function describeMissing(
   });
   if (wanted === undefined) return `${shown(origin, from)} ${message}`;
   const { position, specifier } = wanted;
-  const hint = absolute
-    ? 'there is no such file'
-    : 'there is no such package: npm install it, or correct it';
+  const hint = absolute ? 'there is no such file' : 'there is no such package: install it, or correct it';
   return `${shown(origin, from)}:${position.line}:${position.column} import '${specifier}': ${hint}`;
 }
 

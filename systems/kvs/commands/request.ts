@@ -45,7 +45,7 @@ export async function sendToReplica(
       failures.push(error.message);
     }
   }
-  const hint = context.running ? '' : ' Nothing runs: start it with `npm start` or `npx holdfast up`.';
+  const hint = context.running ? '' : ' Nothing runs: start it with `npx holdfast up`.';
   throw new HoldfastError('unavailable', failures.join(' ') + hint);
 }
 

@@ -134,7 +134,7 @@ async function withConnections<Result>(
 async function toysIn(store: ToystoreHttpClient, context: LoadContext, address: string): Promise<string[]> {
   const { data, problem } = await store.toys();
   if (data !== undefined && data.length > 0) return data.map(({ name }) => name);
-  const hint = context.running ? '' : ' Nothing runs here: start it with `npm start` or `npx holdfast up`.';
+  const hint = context.running ? '' : ' Nothing runs here: start it with `npx holdfast up`.';
   const what = data === undefined ? `did not list its toys (${problem})` : 'has no toys';
   throw new HoldfastError('unavailable', `The toy store at ${address} ${what}.${hint}`);
 }

@@ -23,6 +23,19 @@ describe('dependencies', () => {
     ]);
   });
 
+  it('lets only the examples import what their manifest declares', () => {
+    const files = {
+      'package.json': packageJson,
+      'systems/dependencies/package.json': JSON.stringify({ dependencies: { luxon: '3.0.0' } }),
+      'systems/shop/a.ts': "import 'luxon';\nimport 'colord';",
+      'src/foundation/std/a.ts': "import 'luxon';",
+    };
+    expect(lintFindingsForFiles(declaredDependenciesRule, files).sort()).toEqual([
+      'src/foundation/std/a.ts:1 dependencies: "luxon" is not among the dependencies users get.',
+      'systems/shop/a.ts:2 dependencies: "colord" is not among the dependencies users get.',
+    ]);
+  });
+
   it('reports an import of holdfast that package.json does not export', () => {
     const files = { 'package.json': packageJson, 'bench/a.ts': "import 'holdfast/nothing';" };
     expect(lintFindingsForFiles(declaredDependenciesRule, files)).toEqual([

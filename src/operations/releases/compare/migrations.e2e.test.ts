@@ -4,7 +4,7 @@ import { ScratchPostgres } from '../scratch/postgres.ts';
 import { compares } from '../testing/compares.ts';
 
 // PostgreSQL starts once, which takes seconds.
-beforeAll(async () => (await ScratchPostgres.open()).close());
+beforeAll(async () => (await ScratchPostgres.open(import.meta.dirname)).close());
 
 describe('migrations', () => {
   const first = `CREATE TABLE "notes" (id {id}, text VARCHAR(9) NOT NULL DEFAULT 'a, b; c', n INTEGER)`;

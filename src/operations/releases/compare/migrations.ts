@@ -9,6 +9,7 @@ export async function compareDeclaredMigrations(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
+  projectFolder: string,
 ): Promise<ReleaseChange[]> {
   const idOf = (index: number): string => `migration:${service}.${index + 1}`;
   const edits = before.migrations.flatMap((old, index) =>
@@ -25,7 +26,7 @@ export async function compareDeclaredMigrations(
 
   // Applied migrations do not run again, so the existing schema is determined by the old release's version of
   // them.
-  const replay = await replayMigrations(before.migrations, added);
+  const replay = await replayMigrations(before.migrations, added, projectFolder);
 
   const appliedCount = before.migrations.length;
   const unchecked = replay.unchecked.flatMap((statement, position) => {

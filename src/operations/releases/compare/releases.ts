@@ -16,15 +16,16 @@ const comparisons = [
 
 /**
  * Returns the changes that break something when release `after` replaces `before`, runs beside it, or is
- * rolled back to it.
+ * rolled back to it. Migrations for PostgreSQL are replayed on the PGlite that `projectFolder` has installed.
  */
 export async function compareReleases(
   before: DeclaredRelease,
   after: DeclaredRelease,
+  projectFolder: string,
 ): Promise<ReleaseChange[]> {
   const changes: ReleaseChange[] = [];
   for (const [name, old] of Object.entries(before))
-    changes.push(...(await compareService(name, old, getOwnRecordValue(after, name))));
+    changes.push(...(await compareService(name, old, getOwnRecordValue(after, name), projectFolder)));
   changes.push(...compareDeclaredEvents(declaringServices(before), declaringServices(after)));
 
   // Several consumers, or several members of a union, may show the same change.
@@ -35,6 +36,7 @@ async function compareService(
   name: string,
   old: DeclaredRelease[string],
   current: DeclaredRelease[string] | undefined,
+  projectFolder: string,
 ): Promise<ReleaseChange[]> {
   const id = `service:${name}`;
   if (current === undefined) {
@@ -60,7 +62,7 @@ async function compareService(
     ];
 
   const declared = comparisons.flatMap((compare) => compare(name, old, current));
-  return [...declared, ...(await compareDeclaredMigrations(name, old, current))];
+  return [...declared, ...(await compareDeclaredMigrations(name, old, current, projectFolder))];
 }
 
 const declaringServices = (release: DeclaredRelease): DeclaredService[] =>

@@ -1,28 +1,11 @@
-import { type Extensions, PGlite } from '@electric-sql/pglite';
+import type { PGlite } from '@electric-sql/pglite';
 import { expandTypePlaceholders } from '../../../storage/database/engines/index.ts';
 import { limits } from '../limits.ts';
 import { readDoBlock } from './blocks.ts';
 import type { Catalog, CatalogObject, CatalogTable, ScratchDatabase } from './catalog.ts';
+import { startPglite } from './pglite.ts';
 import { postgresObjectsSql, postgresTablesSql } from './postgres-catalog.ts';
 import { standInFor } from './stand-ins.ts';
-
-const extensionNames = [
-  'btree_gin',
-  'btree_gist',
-  'citext',
-  'cube',
-  'earthdistance',
-  'fuzzystrmatch',
-  'hstore',
-  'intarray',
-  'ltree',
-  'moddatetime',
-  'pg_trgm',
-  'pgcrypto',
-  'tablefunc',
-  'unaccent',
-  'uuid_ossp',
-];
 
 const emptySql = `DO $$ DECLARE name text; BEGIN
     FOR name IN SELECT nspname FROM pg_namespace WHERE nspname !~ '^(pg_|information_schema$)' LOOP
@@ -38,13 +21,6 @@ const beginSql = `RESET ROLE; RESET ALL; DISCARD TEMP;
 /** Starting takes seconds, so a closed database is emptied and used again. */
 const idle: PGlite[] = [];
 
-async function start(): Promise<PGlite> {
-  const extensions: Extensions = {};
-  for (const name of extensionNames)
-    extensions[name] = (await import(`@electric-sql/pglite/contrib/${name}`))[name];
-  return PGlite.create({ extensions });
-}
-
 /** PostgreSQL itself, compiled to WebAssembly. */
 export class ScratchPostgres implements ScratchDatabase {
   readonly #postgres: PGlite;
@@ -53,8 +29,8 @@ export class ScratchPostgres implements ScratchDatabase {
     this.#postgres = postgres;
   }
 
-  static async open(): Promise<ScratchPostgres> {
-    const postgres = idle.pop() ?? (await start());
+  static async open(projectFolder: string): Promise<ScratchPostgres> {
+    const postgres = idle.pop() ?? (await startPglite(projectFolder));
     await postgres.exec(emptySql);
     await postgres.exec(beginSql);
     return new ScratchPostgres(postgres);

@@ -18,7 +18,11 @@ async function release({ operation = {}, ...options }: ServiceOptions): Promise<
 /** Each row has a title, both releases, and a pattern for each change that is expected. */
 export function compares<Given>(build: (given: Given) => ServiceOptions, rows: Row<Given>[]): void {
   it.each(rows)('%s', async (_, before, after, ...expected) => {
-    const changes = await compareReleases(await release(build(before)), await release(build(after)));
+    const changes = await compareReleases(
+      await release(build(before)),
+      await release(build(after)),
+      import.meta.dirname,
+    );
     const lines = changes.map(
       ({ severity, id, problem, remedy }) => `${severity} ${id} ${problem} ${remedy}`,
     );
