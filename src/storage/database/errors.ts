@@ -75,6 +75,20 @@ export const isOutcomeUnknown = (error: unknown): error is HoldfastError =>
  */
 export class ForeignKeysEnforcedError extends Error {}
 
+/** A statement on SQLite uses a time as a number, or compares it with a time in another format. */
+export class WrongTimeUseError extends Error {
+  /** What is wrong and what to write instead, without the way to run the statement as it is. */
+  readonly problem: string;
+
+  constructor(problem: string) {
+    super(
+      `${problem} If the statement is right as it is, add the comment "-- holdfast: run" to it. ` +
+        'In the query builder, write .modifyEnd(sql`-- holdfast: run`).',
+    );
+    this.problem = problem;
+  }
+}
+
 /**
  * Prepares a driver error for logging: its cause names the statement, and its message quotes no parameter.
  * The error keeps its class and its code, by which applications recognize violated constraints.

@@ -1,5 +1,7 @@
 /** Why a migration must not be applied. A database that has applied it already still opens. */
+import { describeError } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../engine.ts';
+import { WrongTimeUseError } from '../errors.ts';
 import { inexactColumnOf } from '../sqlite/inexact-columns.ts';
 import { type MigrationFileIdentity, type MigrationStep, migrationTitleOf } from './list.ts';
 
@@ -17,6 +19,12 @@ export function runRemedyOf(file: Pick<MigrationFileIdentity, 'hasUnmarkedUndo'>
   const remedy = 'add the line "-- holdfast: run"';
   if (file === undefined) return `${remedy} to the SQL of that statement`;
   return file.hasUnmarkedUndo ? `write "-- migrate:down" above its undo, and then ${remedy}` : remedy;
+}
+
+/** An applied migration must not be edited, and in some files the line alone would be an edit. */
+export function describeMigrationError(error: unknown, { origin }: MigrationStep): string {
+  if (!(error instanceof WrongTimeUseError)) return describeError(error);
+  return `${error.problem} If a database has applied it, or it is right as it is, ${runRemedyOf(origin)}.`;
 }
 
 /** Returns the message for a pending migration that is refused. */

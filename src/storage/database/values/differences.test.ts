@@ -26,6 +26,7 @@ it.each([
   ['SELECT id / n FROM t', /Division by zero/],
   ['SELECT CAST(1.5 AS INTEGER)', /CAST to an integer/],
   ['SELECT id > 1 AS later FROM t', /selected condition/],
+  ['SELECT count(*) FILTER (WHERE id > n) > 1 AS many FROM t', /selected condition/],
   ['SELECT id FROM t WHERE id IN ()', /empty IN list/],
   ['SELECT CASE id WHEN 1 THEN json END AS body FROM t', /computed from t.json/],
   ["SELECT json -> 'a' AS part FROM t", /result of ->/],
@@ -90,7 +91,7 @@ it.each([
   [sql`SELECT id FROM t WHERE lower(text) LIKE ${'a\\_'}`, /ESCAPE/],
   [sql`SELECT id FROM t WHERE n < ${2 ** 40}`, /t.n meets a value/],
   [sql`SELECT n * ${1.5} FROM t`, /t.n meets a value/],
-  [sql`SELECT id FROM t WHERE id = ${1} AND day = ${new Date(0)}`, /t.day meets a value/],
+  [sql`SELECT id FROM t WHERE id = ${1} AND day = ${'20240101'}`, /t.day meets a value/],
   [sql`SELECT id FROM t WHERE at > ${'2024-01-01'}`, /t.at meets a value/],
   [sql`SELECT ${5} AS five`, /selected parameter/],
   [sql`INSERT INTO keyed VALUES (${null})`, /keyed.key is a key/],
@@ -105,6 +106,17 @@ it('the portable form of each statement causes no warning', async () => {
   const db = await open();
   await sql`SELECT id / nullif(n, 0) AS "perItem", 'aB like' FROM t WHERE lower(text) LIKE lower(${'A%'})
     AND id IN (1) AND id < ${2 ** 40} AND at > ${new Date(0)} ORDER BY n NULLS LAST, id`.execute(db);
+  expect(db.warnings).toEqual([]);
+});
+
+it.each([
+  'count(*) FILTER (WHERE id > n)',
+  "count(*) FILTER (WHERE lower(text) = 'a' AND n IS NULL)",
+  'sum(id) FILTER (WHERE EXISTS (SELECT 1))',
+  'count(*) OVER (PARTITION BY id > 1)',
+])('the condition in %s is not taken for a selected one', async (expression) => {
+  const db = await open();
+  await selectRows(db, `SELECT ${expression} AS total FROM t`);
   expect(db.warnings).toEqual([]);
 });
 

@@ -1,6 +1,7 @@
 import { isDate } from 'node:util/types';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
+import { groupSource, rewriteSqlLevels } from '../sql-levels.ts';
 import {
   mapSqlSegments,
   normalizedSqlOf,
@@ -13,6 +14,12 @@ import { columnTypePlaceholders, isTimestampText } from './types.ts';
 
 const selectedCondition =
   /^select (?:(?! from ).)*(\bexists ?\(|(((?<!->?)[=<>] ?[\w.?']+|\bis (not )?null)\)?|\btrue|\bfalse) as )/;
+
+const filterOrWindow = new RegExp(String.raw`\b(filter|over)${groupSource}`, 'g');
+
+/** A condition in these clauses chooses an aggregate's rows, and is not itself selected. */
+const withoutFiltersAndWindows = (outline: string): string =>
+  rewriteSqlLevels(outline, (level) => level.replaceAll(filterOrWindow, ''));
 
 /**
  * Patterns that are matched against a statement's normalized text (`stripSqlLiteralsAndComments`), each with
@@ -36,10 +43,6 @@ const patterns: readonly (readonly [RegExp, string])[] = [
   [
     /\bcurrent_timestamp\b/,
     'CURRENT_TIMESTAMP is text on SQLite only: pass a Date, or use {now} as a default.',
-  ],
-  [
-    selectedCondition,
-    'A selected condition is 1 or 0 on SQLite and a boolean on PostgreSQL: use CASE or Boolean().',
   ],
   [
     /^create view .*\b(sum|avg) ?\(/,
@@ -188,6 +191,9 @@ function fits(value: unknown, type: string): boolean {
 
 function* inText(sql: string, outline: string): Iterable<string> {
   for (const [pattern, text] of patterns) if (pattern.test(outline)) yield text;
+  if (selectedCondition.test(withoutFiltersAndWindows(outline)))
+    yield 'A selected condition is 1 or 0 on SQLite and a boolean on PostgreSQL: use CASE or Boolean().';
+
   const code = mapSqlSegments(sql, String, () => ' ');
   const name = /\b[a-z]\w*[A-Z]\w*/.exec(code)?.[0];
   if (name !== undefined) {

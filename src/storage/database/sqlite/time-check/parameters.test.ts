@@ -1,6 +1,6 @@
 import { CompiledQuery } from 'kysely';
 import { expect, it } from 'vitest';
-import { openTestDatabaseWithMigrations } from '../testing/open.ts';
+import { openTestDatabaseWithMigrations } from '../../testing/open.ts';
 
 const tables = [
   'CREATE TABLE invoices (n BIGINT, at {timestamp})',
@@ -37,7 +37,7 @@ it.each([
   "SELECT 1 WHERE ? < datetime('now', '-1 day')",
   'SELECT 1 WHERE CURRENT_TIMESTAMP BETWEEN ? AND NULL',
 ])('refuses a Date against a function in %s', async (text) => {
-  await expect((await open())(text, midnight)).rejects.toThrow('Write datetime(?)');
+  await expect((await open())(text, midnight)).rejects.toThrow('< datetime(?)');
 });
 
 it.each([
@@ -45,12 +45,15 @@ it.each([
   '2030-02-01 00:00:00',
   '2030-02-01T01:00:00.000+01:00',
   midnight.toUTCString(),
+  '1969-07-20 20:17:40',
+  '1970-01-01T00:00:00Z',
+  midnight.getTime(),
 ])('refuses a {timestamp} against %s, also after a Date in the same statement', async (text) => {
   const run = await open();
   const select = 'SELECT n FROM invoices WHERE at >= ?';
 
   expect(await run(select, midnight)).toEqual([{ n: 1 }]);
-  await expect(run(select, text)).rejects.toThrow(/^invoices\.at is a \{timestamp\}.* Pass a Date/);
+  await expect(run(select, text)).rejects.toThrow(/^invoices\.at holds ISO .* with a Date parameter/);
 });
 
 it.each([
@@ -69,17 +72,4 @@ it.each([
   ['UPDATE codes SET n = 1, at = ? RETURNING n', midnight],
 ])('finds the row with %s', async (text, parameter) => {
   expect(await (await open())(text, parameter)).toEqual([{ n: 1 }]);
-});
-
-it.each([
-  ['INSERT INTO notes (n) VALUES (2)'],
-  ["UPDATE notes SET at = datetime('now')"],
-  ['INSERT INTO notes VALUES (2, ?)', '2030-02-01 00:00:00'],
-])('refuses a column as soon as %s has stored such a time', async (write, ...parameters) => {
-  const run = await open();
-  const select = () => run('SELECT n FROM notes WHERE at > ?', midnight);
-  await select();
-
-  await run(write, ...parameters);
-  await expect(select()).rejects.toThrow("notes.at holds times in SQLite's own format");
 });

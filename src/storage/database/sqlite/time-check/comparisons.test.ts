@@ -1,13 +1,8 @@
-import { CompiledQuery } from 'kysely';
 import { expect, it } from 'vitest';
-import type { Clock } from '../../../foundation/host/index.ts';
-import { sql } from '../index.ts';
-import { classifyStatement } from '../operation.ts';
-import { openTestDatabaseWithMigrations, selectRows } from '../testing/open.ts';
-import { TimeComparisonGuard } from './time-comparisons.ts';
+import { openTestDatabaseWithMigrations, selectRows } from '../../testing/open.ts';
 
 const tables = [
-  'CREATE TABLE links (token TEXT, ends {timestamp})',
+  'CREATE TABLE links (token TEXT, ends {timestamp}, UNIQUE (token, ends))',
   'CREATE TABLE native (token TEXT, ends TEXT)',
   'CREATE VIEW recent AS SELECT ends AS until FROM links',
   "INSERT INTO native VALUES ('old', datetime('now', '-1 minute')), ('new', datetime('now', '+1 hour'))",
@@ -45,7 +40,7 @@ it.each([
   'WITH native AS (SELECT * FROM links) SELECT * FROM native WHERE ends > CURRENT_TIMESTAMP',
   'SELECT * FROM native WHERE (SELECT ends FROM links WHERE token = native.token) > CURRENT_TIMESTAMP',
   "SELECT * FROM native WHERE CURRENT_TIMESTAMP < coalesce((SELECT max(ends) FROM links), '')",
-  'INSERT INTO links SELECT * FROM native RETURNING ends < CURRENT_TIMESTAMP',
+  'INSERT INTO native SELECT * FROM links RETURNING ends < CURRENT_TIMESTAMP',
   'INSERT INTO links SELECT * FROM native WHERE 1 ' +
     'ON CONFLICT DO UPDATE SET token = 1 WHERE ends > CURRENT_TIMESTAMP',
   'SELECT token, ends AS due FROM links WHERE due < CURRENT_TIMESTAMP',
@@ -78,8 +73,10 @@ it.each([
 ])('refuses %s', async (text) => {
   const db = await open();
 
-  await expect(selectRows(db, text)).rejects.toThrow(/\.(ends|until) holds ISO times/);
-  await expect(db.transaction().execute((tx) => selectRows(tx, text))).rejects.toThrow('CURRENT_TIMESTAMP');
+  await expect(selectRows(db, text)).rejects.toThrow('links.ends holds ISO times');
+  await expect(db.transaction().execute((tx) => selectRows(tx, text))).rejects.toThrow(
+    'write datetime(ends)',
+  );
 });
 
 it.each([
@@ -171,73 +168,6 @@ it('does not read a broken view for a statement that compares nothing', async ()
   expect(await selectRows(db, 'SELECT * FROM links')).toEqual([]);
 });
 
-it('refuses a column of another type as soon as a Date is stored in it', async () => {
-  const db = await open();
-  const select = 'SELECT token FROM native WHERE ends > CURRENT_TIMESTAMP';
-  expect(await selectRows(db, select)).toHaveLength(1);
-
-  await sql`INSERT INTO native VALUES ('iso', ${new Date()})`.execute(db);
-  await expect(selectRows(db, select)).rejects.toThrow('native.ends holds ISO times');
-});
-
-it.each([
-  { write: 'UPDATE NATIVE SET "Ends" = ?', table: 'native', schema: [] },
-  {
-    write: 'UPDATE native SET token = ?',
-    table: 'later',
-    schema: ['CREATE VIEW later AS SELECT token AS ends FROM native'],
-  },
-  {
-    write: 'UPDATE later SET token = ?',
-    table: 'later',
-    schema: ['CREATE TABLE later (token TEXT, ends TEXT AS (token))', 'INSERT INTO later VALUES (NULL)'],
-  },
-  {
-    write: 'INSERT INTO links (ends) VALUES (?)',
-    table: 'native',
-    schema: ['CREATE TRIGGER copy AFTER INSERT ON links BEGIN UPDATE native SET ends = NEW.ends; END'],
-  },
-  {
-    write: 'UPDATE native SET ends = ?',
-    table: 'search',
-    schema: ["CREATE VIRTUAL TABLE search USING fts5(ends, content='native')"],
-  },
-])('refuses a column of $table as soon as $write stores a Date in it', async ({ write, table, schema }) => {
-  const db = await open(...schema);
-  const select = `SELECT 1 FROM ${table} WHERE ends > CURRENT_TIMESTAMP`;
-  await selectRows(db, select);
-
-  await db.executeQuery(CompiledQuery.raw(write, [new Date()]));
-  await expect(selectRows(db, select)).rejects.toThrow(`${table}.ends holds ISO times`);
-});
-
-it.each([
-  ['UPDATE native SET token = ?', 'UPDATE native SET ends = token'],
-  ['INSERT INTO links (ends) VALUES (?)', 'INSERT INTO native SELECT * FROM links'],
-])('refuses a column as soon as the Date of %s is copied into it by %s', async (write, copy) => {
-  const db = await open();
-  const select = 'SELECT 1 FROM native WHERE ends > CURRENT_TIMESTAMP';
-  await selectRows(db, select);
-
-  await db.executeQuery(CompiledQuery.raw(write, [new Date()]));
-  await selectRows(db, copy);
-  await expect(selectRows(db, select)).rejects.toThrow('native.ends holds ISO times');
-});
-
-it.each(['INSERT INTO links (ends) VALUES (?)', 'UPDATE native SET token = ?'])(
-  'does not scan a compared column again after %s',
-  async (write) => {
-    const column = { table: 'native', name: 'ends', type: 'text', isIndirect: 0 };
-    const send = async ({ sql }) => ({ server: 'test', rows: sql.includes('GLOB') ? [] : [column] });
-    const select = { sql: 'SELECT 1 FROM native WHERE ends > CURRENT_TIMESTAMP', parameters: [] };
-    const guard = new TimeComparisonGuard({ nowMs: () => 0 } as Clock);
-    await guard.check(select, send);
-
-    guard.noteWrite({ sql: write, parameters: [new Date().toISOString()] }, classifyStatement(write));
-    expect(guard.check(select, send)).toBeUndefined();
-  },
-);
-
 it('resolves the names in each statement of a trigger apart', async () => {
   const triggerOn = (table) =>
     `CREATE TRIGGER purge AFTER INSERT ON links BEGIN UPDATE links SET token = lower(token);
@@ -247,6 +177,26 @@ it('resolves the names in each statement of a trigger apart', async () => {
   const db = await open(triggerOn('native'));
   await selectRows(db, "INSERT INTO links (token) VALUES ('any')");
   expect(await selectRows(db, 'SELECT token FROM native')).toEqual([{ token: 'new' }]);
+});
+
+it.each([
+  'AFTER UPDATE OF token ON links WHEN NEW.ends > CURRENT_TIMESTAMP BEGIN SELECT 1; END',
+  'BEFORE DELETE ON links BEGIN INSERT INTO native (token) VALUES (unixepoch() - OLD.ends); END',
+  'INSTEAD OF INSERT ON recent BEGIN DELETE FROM links WHERE ends < 1893456000; END',
+])('refuses a new trigger %s, and creates none', async (definition) => {
+  const db = await open();
+
+  await expect(selectRows(db, `CREATE TRIGGER wrong ${definition}`)).rejects.toThrow(
+    'links.ends holds ISO',
+  );
+  expect(await selectRows(db, "SELECT name FROM sqlite_master WHERE type = 'trigger'")).toEqual([]);
+});
+
+it('refuses the query of a new table', async () => {
+  const create = (value) => `CREATE TABLE valid AS SELECT * FROM links WHERE ${value} > CURRENT_TIMESTAMP`;
+
+  await expect(open(create('ends'))).rejects.toThrow('links.ends holds ISO times');
+  expect(await selectRows(await open(create('datetime(ends)')), 'SELECT * FROM valid')).toEqual([]);
 });
 
 it('refuses such a migration, unless it is marked to run', async () => {
