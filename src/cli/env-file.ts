@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { useClusterKeyFile } from '../foundation/cluster-key/index.ts';
 import { parseEnvFile } from '../foundation/text-files/index.ts';
+import { testDatabaseVariable } from '../storage/private-servers/index.ts';
 import { commandError } from './invocation.ts';
 import { displayPath } from './workspace.ts';
 
@@ -42,7 +43,10 @@ function readEnvFile(configFile: string, folder: string): Record<string, string>
 
   const warn = (text: string): void => void process.stderr.write(`${displayPath(file, folder)}: ${text}\n`);
   try {
-    return parseEnvFile(readFileSync(file), warn);
+    // A line in this file would move every run of the tests unseen, and no replay command would repeat it.
+    const { [testDatabaseVariable]: testDatabase, ...variables } = parseEnvFile(readFileSync(file), warn);
+    if (testDatabase) warn(`${testDatabaseVariable} is not read from this file: set it in the command.`);
+    return variables;
   } catch (error) {
     throw commandError(`${displayPath(file, folder)}: ${(error as Error).message}`);
   }

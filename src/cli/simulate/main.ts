@@ -8,9 +8,11 @@ import {
   type ProgramOptions,
   type SimulateOptions,
   scenarioFromFile,
+  usesTestPostgres,
   withSimulation,
 } from '../../operations/scenario/index.ts';
 import { loadTopology, type ScenarioSource } from '../../operations/topology/index.ts';
+import { testOnPostgresAssignment } from '../../storage/private-servers/index.ts';
 import {
   BaselineReleaseFailedError,
   isConnectionMessage,
@@ -97,7 +99,8 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
 
 function replay({ seed, finding, exploresByDefault }: ReplayTarget): string {
   const flag = finding === undefined ? exploresByDefault && '--no-explore' : `--replay ${finding}`;
-  return `Replay it with: ${task.command} --seed ${seed} ${flag || ''}`.trimEnd();
+  const variable = usesTestPostgres(task.postgres) ? `${testOnPostgresAssignment} ` : '';
+  return `Replay it with: ${variable}${task.command} --seed ${seed} ${flag || ''}`.trimEnd();
 }
 
 /** The scenario that a config has for the task's system. */

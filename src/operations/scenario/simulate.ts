@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { missingUrlChannelName } from '../../application/service/index.ts';
 import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
+import { testOnPostgresAssignment, testsOnPostgres } from '../../storage/private-servers/index.ts';
 import {
   AcceptEntrySchema,
   describeExplorationFailures,
@@ -85,9 +86,10 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   if (!(budgetMs > 0)) refuse(`budgetMs must be a positive number, not ${budgetMs}.`);
 
   const tally = new SeedResultTally();
+  const replayText = (target: ReplayTarget): string => describeReplay(target, options.postgres);
   const startMs = performance.now();
   const hasUsed = (share: number): boolean => performance.now() - startMs > share * budgetMs;
-  await withSimulation(options, describeReplay, async (simulation) => {
+  await withSimulation(options, replayText, async (simulation) => {
     const isOutOfTime = (): boolean => hasUsed(limits.explorationShare);
     const exploration = await simulation.explore({ seed: first, explore, replay, only, isOutOfTime });
     const [failure] = failingFindingsOf(exploration);
@@ -119,11 +121,19 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   return summary;
 }
 
-function describeReplay({ seed, finding, exploresByDefault }: ReplayTarget): string {
+function describeReplay(
+  { seed, finding, exploresByDefault }: ReplayTarget,
+  postgres: string | undefined,
+): string {
   const onlySeed = `seeds: 1, seed: ${seed}${exploresByDefault ? ', explore: false' : ''}`;
   const fields = finding === undefined ? onlySeed : `seed: ${seed}, replay: '${finding}'`;
-  return `Replay it with simulate({ ...options, ${fields} }).`;
+  const variable = usesTestPostgres(postgres) ? ` and ${testOnPostgresAssignment}` : '';
+  return `Replay it with simulate({ ...options, ${fields} })${variable}.`;
 }
+
+/** Whether the variable puts a simulation on the private server. A server that is named wins. */
+export const usesTestPostgres = (namedUrl: string | undefined): boolean =>
+  testsOnPostgres() && namedUrl === undefined;
 
 /**
  * Prepares the system, lets `use` simulate it, and removes the files and databases afterwards. With
@@ -136,6 +146,7 @@ export async function withSimulation<Result>(
   startSignal?: AbortSignal,
 ): Promise<void> {
   check(options);
+  const isOnTestPostgres = usesTestPostgres(options.postgres);
   const { postgres, olderConfig, reportFolder = join('.holdfast', 'simulations') } = options;
   // Prefer a folder in memory, because the simulation's files need not be durable.
   const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'holdfast-simulation-'));
@@ -152,7 +163,7 @@ export async function withSimulation<Result>(
       await simulation.open(startSignal);
       return simulation;
     };
-    await use(await openWithPostgresIfNeeded(open));
+    await use(await (isOnTestPostgres ? open(true) : openWithPostgresIfNeeded(open)));
   } catch (error) {
     simulation?.annotate(error);
     throw error;

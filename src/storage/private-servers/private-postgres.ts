@@ -10,14 +10,17 @@ const duplicateDatabase = '42P04';
 /** The line of `postmaster.pid` that names the folder of the server's socket. */
 const socketFolderLine = 4;
 
-/** The server of services with `engine: 'postgresql'`, in tests and in development. */
+/** The server of services that need PostgreSQL, in tests and in development. */
 export class PrivatePostgres {
   readonly url: string;
   readonly #server: TemporaryDatabaseServer;
 
-  /** Starts a server whose data ends with it. It does not keep this process alive, and ends with it. */
-  static async start(): Promise<PrivatePostgres> {
-    return new PrivatePostgres(await startTemporaryPostgres({ isUnreferenced: true }));
+  /**
+   * Starts a server whose data ends with it. It does not keep this process alive, and ends with it. `reason`
+   * says in an error why PostgreSQL is needed.
+   */
+  static async start(reason?: string): Promise<PrivatePostgres> {
+    return new PrivatePostgres(await startTemporaryPostgres({ isUnreferenced: true }), reason);
   }
 
   /**
@@ -47,14 +50,12 @@ export class PrivatePostgres {
     throw new HoldfastError('failed_precondition', text);
   }
 
-  private constructor(server: TemporaryDatabaseServer | undefined) {
-    if (server === undefined) {
-      throw new HoldfastError(
-        'failed_precondition',
-        "A service has engine: 'postgresql', and PostgreSQL is not installed. " +
-          'Install it with: sudo apt-get install postgresql, or: brew install postgresql',
-      );
-    }
+  private constructor(
+    server: TemporaryDatabaseServer | undefined,
+    reason = "A service has engine: 'postgresql'",
+  ) {
+    if (server === undefined) throw postgresNotInstalledError(reason);
+
     this.#server = server;
     this.url = server.address;
   }
@@ -74,6 +75,11 @@ export class PrivatePostgres {
   [Symbol.asyncDispose](): Promise<void> {
     return this.#server.stop();
   }
+}
+
+export function postgresNotInstalledError(reason: string): HoldfastError {
+  const remedy = 'Install it with: sudo apt-get install postgresql, or: brew install postgresql';
+  return new HoldfastError('failed_precondition', `${reason}, and PostgreSQL is not installed. ${remedy}`);
 }
 
 const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
