@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,4 +36,21 @@ it('an acknowledged log line is stored, is shipped to Logstash, and is read only
   await expect.poll(() => shipped.join()).toContain('"message":"kept"');
   for (const path of ['/v1/logs', '/v1/logs/tail', '/v1/traces', '/v1/status'])
     expect((await fetch(collector.address + path)).status, path).toBe(401);
+});
+
+it('goes on with an empty folder when its folder is deleted', async () => {
+  const collector = await startCollector();
+  onTestFinished(() => collector.stop());
+  const send = (body) => collector.send('logs', encodeOtlpLogsRequest([{ timeMs: Date.now(), body }]));
+  const stored = async () => (await collector.get('/v1/logs')).body.records.map(({ body }) => body);
+  await send('before');
+  expect(await stored()).toEqual(['before']);
+
+  rmSync(collector.folder, { recursive: true });
+  expect(await stored()).toEqual([]);
+  expect((await collector.get('/v1/status')).body.storage.files).toBe(0);
+
+  expect((await send('after')).status).toBe(200);
+  expect(await stored()).toEqual(['after']);
+  expect(collector.logged.join('')).toContain('It was deleted.');
 });

@@ -11,6 +11,9 @@ import {
 
 const name = 'holdfast-logs';
 
+/** In its compatibility mode, OpenSearch names no distribution. Its tagline still names it. */
+const openSearchMark = /"distribution"\s*:\s*"opensearch"|"tagline"\s*:\s*"The OpenSearch Project/;
+
 /**
  * Sends to the bulk API of Elasticsearch or OpenSearch, after installing the index template and the retention
  * policy.
@@ -30,7 +33,8 @@ export function elasticsearchSender(
     const body = entries.map(bulkLines).join('');
     const path = '/_bulk?filter_path=items.*.status,items.*.error';
     const reply = await destination.request('POST', path, body, 'application/x-ndjson');
-    isPrepared = true;
+    // With wrong credentials, nothing can have been installed.
+    isPrepared = reply.status !== 401;
     requireLogShippingSuccess(reply);
 
     const { items } = JSON.parse(reply.text) as { readonly items?: readonly { create?: BulkResult }[] };
@@ -73,15 +77,18 @@ const shipped = async (file: string) =>
  * versions alone.
  */
 async function prepare(destination: LogShippingDestination, log: Logger): Promise<void> {
+  // A wrong password fails here. 403 means that the credentials are right, and may only write.
+  const root = await destination.request('GET', '/');
+  if (root.status !== 403) requireLogShippingSuccess(root);
+
   const install = async (path: string, body: object): Promise<boolean> => {
     let reply = await destination.request('GET', path);
     if (reply.status === 404) reply = await destination.request('PUT', path, JSON.stringify(body));
     // 409 means that another collector created it first.
     if (reply.status < 300 || reply.status === 409) return true;
-    if (reply.status >= 500 || reply.status === 401 || reply.status === 429)
-      requireLogShippingSuccess(reply);
-    // Failing to install the index template or the retention policy is only a warning, because write-only
-    // credentials are enough for shipping.
+    if (reply.status >= 500 || reply.status === 429) requireLogShippingSuccess(reply);
+    // A refusal is only a warning, because write-only credentials are enough for shipping. That includes 401,
+    // with which Amazon's service responds to every path that it does not offer.
     log.warn({
       error: `${path} was not installed (${reply.status} ${reply.text.slice(0, 200)}): install it by hand.`,
     });
@@ -90,9 +97,7 @@ async function prepare(destination: LogShippingDestination, log: Logger): Promis
   const [policy, template] = await Promise.all(
     ['retention-policy.json', 'index-template.json'].map(shipped),
   );
-  const root = await destination.request('GET', '/');
-  if (root.status !== 403) requireLogShippingSuccess(root);
-  const isOpenSearch = /"distribution"\s*:\s*"opensearch"/.test(root.text);
+  const isOpenSearch = openSearchMark.test(root.text);
   if (isOpenSearch)
     await install(`/_plugins/_ism/policies/${name}`, statePolicy(policy.policy.phases.delete.min_age));
   if (isOpenSearch || !(await install(`/_ilm/policy/${name}`, policy)))

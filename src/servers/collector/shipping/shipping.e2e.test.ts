@@ -254,3 +254,51 @@ it.each([
 ])('refuses the shipping settings %j', (variables, message) => {
   expect(() => collectorSettings(variables)).toThrow(message);
 });
+
+/** Amazon's OpenSearch in its compatibility mode, which responds 401 to each path that it does not offer. */
+async function shipToAmazon({ offers, accepts = () => true }) {
+  const seen = { stored: [], installed: [] };
+  const { url, caFile } = await standIn(({ method, url }, body) => {
+    if (!accepts()) return [401];
+    if (url === '/') return [200, { version: { number: '7.10.2' }, tagline: 'The OpenSearch Project: x' }];
+    if (url.startsWith('/_bulk')) {
+      const documents = body
+        .trim()
+        .split('\n')
+        .map(JSON.parse)
+        .filter(({ create }) => !create);
+      seen.stored.push(...documents.map(({ message }) => message));
+      return [200, { items: documents.map(() => ({ create: { status: 201 } })) }];
+    }
+    if (!offers.test(url)) return [401];
+    if (method === 'PUT') seen.installed.push(url);
+    return [method === 'GET' ? 404 : 200];
+  });
+  const collector = await startCollector({ ELASTICSEARCH_URL: url, ELASTICSEARCH_CA_FILE: caFile });
+  onTestFinished(() => collector.stop());
+  await collector.send('logs', encodeOtlpLogsRequest(lines('paid')));
+  return { seen, collector };
+}
+
+it('recognizes OpenSearch by its tagline, once a wrong password is corrected', async () => {
+  let isPasswordRight = false;
+  const { seen, collector } = await shipToAmazon({
+    offers: /_ism|_template/,
+    accepts: () => isPasswordRight,
+  });
+  await eventually(() => collector.logged.join('')).toContain('Check the credentials.');
+  expect(seen).toEqual({ stored: [], installed: [] });
+
+  isPasswordRight = true;
+  await eventually(() => seen.stored).toEqual(['paid']);
+  expect(seen.installed).toEqual([
+    '/_plugins/_ism/policies/holdfast-logs',
+    '/_index_template/holdfast-logs',
+  ]);
+});
+
+it('ships although the policy is refused with 401', async () => {
+  const { seen, collector } = await shipToAmazon({ offers: /_template/ });
+  await eventually(() => seen.stored).toEqual(['paid']);
+  expect(collector.logged.join('')).toContain('policies/holdfast-logs was not installed (401');
+});

@@ -13,10 +13,23 @@ export function telemetryFilePathOf(folder: string, startMs: number): string {
   return path.join(folder, `${startMs}.sqlite`);
 }
 
-/** Returns the start times of the telemetry files, the oldest first. */
+/** Returns the start times of the telemetry files, the oldest first. A deleted folder has none. */
 export function listTelemetryFileStartTimes(folder: string): number[] {
-  const names = readdirSync(folder).filter((name) => slicePattern.test(name));
+  const names = fileNamesIn(folder).filter((name) => slicePattern.test(name));
   return names.map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b);
+}
+
+function fileNamesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw error;
+  }
+}
+
+export function hasTelemetryFile(folder: string, startMs: number): boolean {
+  return existsSync(telemetryFilePathOf(folder, startMs));
 }
 
 /** Returns a telemetry file's size on disk, including its write-ahead log. */

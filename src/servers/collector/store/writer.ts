@@ -4,6 +4,7 @@ import type { TelemetryBatch } from '../records.ts';
 import type { TelemetryRejectionCounts } from '../refusals.ts';
 import {
   freeDiskBytes,
+  hasTelemetryFile,
   listTelemetryFileStartTimes,
   makeOwnerOnlyFolder,
   removeTelemetryFile,
@@ -71,10 +72,14 @@ export class TelemetryWriter {
    * file's cardinality limits. Throws `unavailable` if the disk write fails.
    */
   write(batches: readonly TelemetryBatch[], nowMs: number): TelemetryRejectionCounts[] {
-    const slice = this.#slice;
     // Rotation is checked before the retry loop. Otherwise, on a full disk, every attempt would create
     // another telemetry file.
-    if (slice !== undefined && !this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
+    try {
+      this.#rotate(nowMs);
+    } catch (error) {
+      throw writeFailure(error);
+    }
+
     for (let isSecond = false; ;) {
       try {
         const refused = this.#open(nowMs).write(batches, nowMs);
@@ -102,6 +107,24 @@ export class TelemetryWriter {
     this.#closed.set(slice.startMs, telemetryFileSizeBytes(this.#options.folder, slice.startMs));
   }
 
+  /** Closes the current telemetry file if it is full or old, or if someone has deleted it. */
+  #rotate(nowMs: number): void {
+    const { folder } = this.#options;
+    const slice = this.#slice;
+    if (slice === undefined) return;
+
+    if (hasTelemetryFile(folder, slice.startMs)) {
+      if (!this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
+      return;
+    }
+
+    this.#observe({ type: 'damaged', startMs: slice.startMs, error: 'It was deleted.' });
+    this.close();
+    for (const startMs of this.#closed.keys()) {
+      if (!hasTelemetryFile(folder, startMs)) this.#closed.delete(startMs);
+    }
+  }
+
   /** Returns the current telemetry file, and creates one if there is none. */
   #open(nowMs: number): TelemetryFileWriter {
     if (this.#slice !== undefined) return this.#slice;
@@ -109,6 +132,7 @@ export class TelemetryWriter {
     let startMs = nowMs;
     while (this.#closed.has(startMs)) startMs += 1;
     try {
+      makeOwnerOnlyFolder(folder);
       this.#slice = new TelemetryFileWriter(folder, startMs);
     } catch (error) {
       removeTelemetryFile(folder, startMs);
@@ -186,7 +210,10 @@ export class TelemetryWriter {
 }
 
 function writeFailure(error: unknown): unknown {
-  if (sqliteFailureKindOf(error) === undefined) return error;
+  // The folder may be deleted at any moment. The next write creates it again.
+  const isDeleted = (error as NodeJS.ErrnoException).code === 'ENOENT';
+  if (!isDeleted && sqliteFailureKindOf(error) === undefined) return error;
+
   const text = `The collector cannot write to its disk: ${describeError(error)}.`;
   return new HoldfastError('unavailable', text, { cause: error, retryAfterMs: limits.retryAfterMs });
 }

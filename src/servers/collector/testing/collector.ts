@@ -16,6 +16,7 @@ export interface CollectorResponse {
 
 export interface CollectorUnderTest {
   readonly address: string;
+  readonly folder: string;
   readonly logged: readonly string[];
   /** Sends an OTLP request, as protobuf unless the headers say otherwise. */
   send(
@@ -44,6 +45,7 @@ export async function startCollector(
   });
   return {
     address: service.address,
+    folder,
     logged,
     send: (signal, body, headers) =>
       ask(`${service.address}/v1/${signal}`, {
