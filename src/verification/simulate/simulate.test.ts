@@ -108,6 +108,7 @@ it('finds a repeated effect with duplicates as the only kind of fault', async ()
 
 it.each([
   ['connected to api.example.com:443', () => fetch('https://api.example.com/').catch(() => {})],
+  ['connected to example.com:443', () => fetch('https://example.com/').catch(() => {})],
   ['used HTTP/2 over TLS', () => http2.connect('https://api.example.com')],
   ['used fs.cp', () => cp(import.meta.filename, join(reportFolder, 'copy'))],
   ['used the real network', () => createSocket('udp4').send('x', 9, '127.0.0.1')],
@@ -117,6 +118,31 @@ it.each([
   const { message } = await simulate(serving(handler)).catch((error) => error);
   expect(message).toMatch(/^The code left the simulation at .*simulate.test.ts:\d+:\d+: /);
   expect(message).toContain(`: it ${what}.`);
+});
+
+const webhooks = (targetOf) => {
+  const api = defineApi('hooks', { ping: { input: z.object({ url: z.url() }), output: z.boolean() } });
+  const ping = ({ url }) =>
+    fetch(targetOf(url)).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  return { services: [implement(api, { handlers: { ping } })], faults: [], seeds: 1 };
+};
+
+it('refuses the connection to a generated URL, and reports the run as incomplete', async () => {
+  const { result, untested } = await simulate(webhooks((url) => url));
+  expect(result).toBe('incomplete');
+  expect(untested).toMatchObject([{ subject: 'example.com' }]);
+});
+
+it('sends a generated URL to its stand-in', async () => {
+  const externals = { 'https://example.com': () => new Response() };
+  expect((await simulate({ ...webhooks((url) => url), externals })).result).toBe('passed');
+});
+
+it('ends a run with generated calls at any other host', async () => {
+  await expect(simulate(webhooks(() => 'https://api.example.com'))).rejects.toThrow('left the simulation');
 });
 
 it('never connects to a real server on loopback', async () => {

@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { virtualizeNode } from '../virtual-node/index.ts';
 import { callSourceOf } from './calls/call-source.ts';
+import { generatedUrlHost } from './calls/generated/scalars.ts';
 import {
   backgroundWorkInvariant,
   generatedWorkload,
@@ -290,6 +291,7 @@ export class Simulation {
 
   #newRun(world: SimulationRunContext, migrates = false): SimulationRun {
     if (!migrates) this.#migrated.restore();
+    if (this.#source !== undefined) this.#servers.refuseGeneratedUrls(world, generatedUrlHost);
     return new SimulationRun(world, this.#plan, this.#servers, this.unsimulated);
   }
 

@@ -59,6 +59,8 @@ export class VirtualNetwork {
    * reported to it, and the run continues.
    */
   onRefusal: ((host: string, text: string) => void) | undefined;
+  /** Hosts outside the simulation that refuse every process, each with the callback that is told of it. */
+  readonly refusingHosts = new Map<string, () => void>();
   #freePort: number = limits.firstFreePort;
 
   constructor(scheduler: VirtualTimeScheduler, carry: PacketDeliveryPolicy) {

@@ -110,10 +110,16 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
   return [options, callback ?? undefined];
 }
 
-/** Ends the run unless the address belongs to a simulated process or a mock. */
+/** Ends the run unless the address belongs to a simulated process, a mock or a refusing host. */
 export function assertSimulatedAddress(process: VirtualProcess, address: VirtualSocketAddress): void {
   const { network } = process.universe;
   if (network.knows(network.seenFrom(process, address))) return;
+
+  const onRefused = network.refusingHosts.get(address.host.toLowerCase());
+  if (onRefused !== undefined) {
+    onRefused();
+    return;
+  }
 
   const what = `connected to ${address.host}:${address.port}`;
   const instead = 'give that origin a stand-in in `externals`';
