@@ -1,14 +1,13 @@
-// Upgrades kvs from 0.10.0 one replica at a time under load, and takes it back.
+// Upgrades kvs from an earlier release one replica at a time under load, and takes it back.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
+import { rollableReleases } from '../../systems/barbershop/testing/release.ts';
 import { KvsTestCluster, responseCausalMetadataOf } from '../../systems/kvs/testing/cluster.ts';
 import { installRelease } from './testing/installation.ts';
 
 const stepMs = 60_000;
-/** The commit of 0.10.0. */
-const releaseCommit = 'e7d612d7';
 
 /** Clients that write each key once, and delete every third one at another replica. */
 class Load {
@@ -73,13 +72,14 @@ async function wrongKeysAt(replica, expected) {
 }
 
 it.each([
-  ['on disks', {}, 1],
-  ['in memory', { DATA_DIR: ':memory:' }, 2],
+  ['on disks', '0.12.0', {}, 1],
+  ['on disks', '0.11.0', {}, 1],
+  ['in memory', '0.12.0', { DATA_DIR: ':memory:' }, 2],
 ])(
-  'keeps every write and delete %s, from 0.10.0 to this release and back',
+  'keeps every write and delete %s, from %s to this release and back',
   { timeout: 600_000 },
-  async (_, env, copies) => {
-    const { root, upgrade, goBack } = installRelease(releaseCommit, 'systems/kvs');
+  async (_, release, env, copies) => {
+    const { root, upgrade, goBack } = installRelease(rollableReleases[release], 'systems/kvs');
     const cluster = await KvsTestCluster.start(3, { HOLDFAST_BUILD: 'off', ...env }, root);
     onTestFinished(() => cluster.stop());
     const load = new Load(cluster, copies);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
+import { rollableReleases } from '../../systems/barbershop/testing/release.ts';
 import { installRelease } from './testing/installation.ts';
 
 /** Its state has a dictionary and a deep list. `/local` shows the state of the replica that is asked. */
@@ -37,7 +38,7 @@ await runService(defineService({ name: 'tally', async http(app, context) {
 it('applies each command once, and 0.11.0 reads the snapshot of this release', {
   timeout: 600_000,
 }, async () => {
-  const { root, upgrade, goBack } = installRelease('9c18a545', 'systems/echo');
+  const { root, upgrade, goBack } = installRelease(rollableReleases['0.11.0'], 'systems/echo');
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-replicate-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const main = join(folder, 'main.mjs');

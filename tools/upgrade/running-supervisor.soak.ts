@@ -3,7 +3,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { currentCheckoutPath } from '../../systems/barbershop/testing/release.ts';
+import { currentCheckoutPath, rollableReleases } from '../../systems/barbershop/testing/release.ts';
 import { CheckoutCopy } from '../start/testing/checkout-copy.ts';
 
 const config = `import echo from './systems/echo/system.ts';
@@ -55,9 +55,7 @@ async function upgradeBeneath(commit, flags) {
   return { checkout, rows, isServed };
 }
 
-describe('the supervisor of 0.10.0', () => {
-  const commit = 'e7d612d7';
-
+describe.each(Object.entries(rollableReleases))('the supervisor of %s', (_, commit) => {
   it('restarts every process on this release', async () => {
     const { checkout, rows, isServed } = await upgradeBeneath(commit, []);
     const before = await rows();

@@ -2,12 +2,12 @@
 
 import { until } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
+import { rollableReleases } from '../../systems/barbershop/testing/release.ts';
 import { auditOrders } from '../../systems/toystore/testing/audit.ts';
 import { RecordingTestCustomers } from '../../systems/toystore/testing/customers.ts';
 import { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
 import { installRelease } from './testing/installation.ts';
 
-const commits = { '0.10.0': 'e7d612d7', '0.11.0': '9c18a545' };
 const stepMs = 60_000;
 
 async function restart(part) {
@@ -23,13 +23,13 @@ const rolloutOrders = {
 };
 
 it.each([
-  ['0.10.0', 'the front end'],
-  ['0.10.0', 'the catalog'],
-  ['0.10.0', 'the replicas'],
+  ['0.12.0', 'the front end'],
+  ['0.12.0', 'the catalog'],
+  ['0.12.0', 'the replicas'],
   ['0.11.0', 'the catalog'],
   ['0.11.0', 'the replicas'],
 ])('keeps every order from %s to this release, %s first', { timeout: 600_000 }, async (release, first) => {
-  const { root, upgrade, goBack } = installRelease(commits[release], 'systems/toystore');
+  const { root, upgrade, goBack } = installRelease(rollableReleases[release], 'systems/toystore');
   const env = { HOLDFAST_BUILD: 'off' };
   const store = await ToystoreUnderTest.start({ root, env, toys: { Tux: 10_000_000, Uno: 10_000_000 } });
   onTestFinished(() => store.stop());
@@ -57,12 +57,12 @@ it.each([
   expect(await auditOrders(store, customers)).toEqual([]);
   expect(store.replicas.flatMap(({ lines }) => lines).join('\n')).not.toContain('disagree');
 
-  // Going back needs a backup, because the former release refuses the journals.
   goBack();
-  for (const part of release === '0.10.0' ? [store.replica(1), store.catalog] : [store.replica(1)]) {
-    await part.stop();
-    await expect(part.start()).rejects.toThrow('cannot be read by this version');
-  }
+  await store.replica(1).stop();
+  // Going back to 0.11.0 needs a backup, because it refuses the journal.
+  if (release === '0.11.0')
+    await expect(store.replica(1).start()).rejects.toThrow('cannot be read by this version');
+  else await store.replica(1).start();
 
   process.stdout.write(
     `${bought.length} orders, ${failed.length} refused, the longest took ${Math.round(longestMs)} ms\n`,

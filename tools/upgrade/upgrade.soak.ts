@@ -121,7 +121,7 @@ afterAll(async () => {
   await fs.promises.rm(folder, { recursive: true });
 }, 120_000);
 
-it('a rolling upgrade from 0.10.0 on PostgreSQL loses no order, payment or event', async () => {
+it('a rolling upgrade from 0.12.0 on PostgreSQL loses no order, payment or event', async () => {
   onTestFinished(({ task }) => {
     if (task.result?.state !== 'fail') return;
     for (const [name, { lines }] of Object.entries(running)) console.log(name, lines.slice(-8));

@@ -152,7 +152,7 @@ export class TopologyRun {
     this.#startupOutput.showBeginning();
     this.#guard.start();
     const started = this.#fleet.start();
-    const closeControl = await this.#control();
+    const [closeControl] = await Promise.all([this.#control(), this.#log.ownLogs.load()]);
     await Promise.race([started, this.#stopped.promise]);
     if (!this.#draining && this.#isOnlySlow()) {
       this.#log.own(describeSlowStartup(this.#fleet.rows(), performance.now()));

@@ -18,7 +18,7 @@ export interface HelloMessage {
   readonly session: string;
   /** Application data. */
   readonly payload: Uint8Array;
-  /** The service that the process says it is. An operator's program, and 0.10.0, name none. */
+  /** The service that the process says it is. An operator's program names none. */
   readonly service?: string | undefined;
 }
 

@@ -35,8 +35,6 @@ export interface Link {
     timeoutMs: number,
     done: (outcome: RequestOutcome) => void,
   ): number | undefined;
-  /** @internal Whether the link is up, and its peer understands `cancel`. */
-  readonly canCancel?: boolean;
   /**
    * @internal Tells the peer that a request has been given up. Call it only before the request's `done`,
    * which is still called.

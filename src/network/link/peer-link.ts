@@ -19,7 +19,7 @@ import type {
 import type { LinkMessageRecorder } from './message-recorder.ts';
 import type { HandshakingConnection } from './pending-connection.ts';
 import { LinkSession } from './session.ts';
-import { firstLinkVersionWithCancel, linkFrameTypes } from './wire.ts';
+import { linkFrameTypes } from './wire.ts';
 
 export interface PeerLinkOptions {
   readonly address: string;
@@ -110,12 +110,8 @@ export class PeerLink implements Link {
     return undefined;
   }
 
-  get canCancel(): boolean {
-    return (this.peer?.version ?? 0) >= firstLinkVersionWithCancel;
-  }
-
   cancel(requestId: number): void {
-    if (this.canCancel) this.#open?.cancel(requestId);
+    this.#open?.cancel(requestId);
   }
 
   openStream(kind: number, payload: Uint8Array, handlers: StreamHandlers): LinkStream | undefined {

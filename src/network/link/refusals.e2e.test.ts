@@ -12,8 +12,8 @@ const key = { clusterKey: 'the key' };
 
 function helloOf(address: string, session = `session of ${address}`): Uint8Array {
   return encodeHello({
-    versionMin: 2,
-    versionMax: 2,
+    versionMin: 3,
+    versionMax: 3,
     keyed: true,
     nonce: new Uint8Array(nonceBytes),
     streamWindowBytes: 1,

@@ -6,15 +6,12 @@
  * in network order; `length` is that of the payload. A field that a type does not use is zero. The magic,
  * this header and the hello never change; everything else may with the version the hellos agree on. The
  * golden bytes in wire.test.ts change together with `linkVersionMax`.
- *
- * Version 3 has `cancel`, which is not sent to peers that speak version 2, as 0.10.0 does.
  */
 export const magic: Uint8Array = new TextEncoder().encode('HOLDLNK1');
 export const frameHeaderBytes = 12;
 
-export const linkVersionMin = 2;
+export const linkVersionMin = 3;
 export const linkVersionMax = 3;
-export const firstLinkVersionWithCancel = 3;
 
 export const linkFrameTypes = {
   /** The frame that identifies the sender; see `encodeHello`. */

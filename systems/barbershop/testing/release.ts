@@ -4,10 +4,12 @@ import path from 'node:path';
 
 export const currentCheckoutPath = path.resolve(import.meta.dirname, '../../..');
 
-/** The commit of 0.10.0, the oldest release from which an upgrade can roll. */
-const releasedCommit = 'e7d612d7';
+/** The commits of the releases from which an upgrade can roll. */
+export const rollableReleases = { '0.11.0': '9c18a545', '0.12.0': '94406a21' } as const;
 
-/** Installs that release below `folder`, and returns its root. `flags` are for `npm ci`. */
+const releasedCommit = rollableReleases['0.12.0'];
+
+/** Installs the previous release below `folder`, and returns its root. `flags` are for `npm ci`. */
 export function checkOutRelease(folder: string, flags: readonly string[] = []): string {
   const cwd = path.join(folder, 'released');
   mkdirSync(cwd);

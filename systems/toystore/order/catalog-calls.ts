@@ -58,12 +58,6 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
   };
 }
 
-/** An earlier release of the catalog does not send the header. */
-function numberIn(header: unknown): number | undefined {
-  const number = Number(header);
-  return Number.isFinite(number) ? number : undefined;
-}
-
 /** Returns undefined if the response is not a definite outcome, so that the call has to be retried. */
 function verdictOf(
   { status, headers }: CallResponse,
@@ -74,8 +68,8 @@ function verdictOf(
     case 200:
       return {
         kind: 'taken',
-        price: numberIn(headers[priceHeader]),
-        unitsTaken: numberIn(headers[unitsTakenHeader]),
+        price: Number(headers[priceHeader]),
+        unitsTaken: Number(headers[unitsTakenHeader]),
       };
     case 404:
       return { kind: 'refused', why: 'unknown-product' };

@@ -21,6 +21,7 @@ export class SupervisorLogExporter {
   readonly #opened = Promise.withResolvers<((resource: Attributes) => Exporter) | undefined>();
   /** One exporter per instance, since an exporter has a single resource. */
   readonly #exporters = new Map<string, Exporter>();
+  #modules: ReturnType<typeof loadExporterModules> | undefined;
   #isOpen = false;
 
   send(level: LogRecord['level'], text: string, about: LoggedServiceInstance = itself): void {
@@ -37,13 +38,16 @@ export class SupervisorLogExporter {
     });
   }
 
+  /** Loads every file that the export needs, so that none is read from a release that is installed later. */
+  load(): ReturnType<typeof loadExporterModules> {
+    this.#modules ??= loadExporterModules();
+    return this.#modules;
+  }
+
   /** `variables` are those that configure a service's telemetry endpoint. */
   async open(variables: Readonly<Record<string, string | undefined>>): Promise<void> {
     this.#isOpen = true;
-    const [{ Exporter, Meter, readTelemetryEnvironment }, { nodeHost }] = await Promise.all([
-      import('../../../foundation/telemetry/index.ts'),
-      import('../../../foundation/host/node/index.ts'),
-    ]);
+    const { Exporter, Meter, readTelemetryEnvironment, nodeHost } = await this.load();
     const { isDisabled, exporting, resource } = readTelemetryEnvironment(variables);
     if (isDisabled || exporting === undefined) {
       this.#opened.resolve(undefined);
@@ -64,4 +68,13 @@ export class SupervisorLogExporter {
     const exporters = [...this.#exporters.values()];
     await Promise.all(exporters.map((exporter) => exporter.close(limits.ownLogsLeaveMaxMs)));
   }
+}
+
+async function loadExporterModules() {
+  const [telemetry, { nodeHost }] = await Promise.all([
+    import('../../../foundation/telemetry/index.ts'),
+    import('../../../foundation/host/node/index.ts'),
+  ]);
+  await telemetry.Exporter.loadTransport();
+  return { ...telemetry, nodeHost };
 }

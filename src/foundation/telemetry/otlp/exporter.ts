@@ -50,6 +50,10 @@ export class Exporter {
   #timer: Timer | undefined;
   #isClosed = false;
 
+  static loadTransport(): Promise<Wire> {
+    return import('./wire.ts');
+  }
+
   constructor(options: OtlpExporterOptions) {
     this.#options = options;
     const { host, settings, meter } = options;
@@ -133,7 +137,7 @@ export class Exporter {
     batch?: Batch,
   ): Promise<BatchSendResult> {
     const { settings, resource } = this.#options;
-    this.#wire ??= import('./wire.ts');
+    this.#wire ??= Exporter.loadTransport();
     const wire = await this.#wire;
     let channel = this.#channels.get(signal);
     if (channel === undefined) {

@@ -48,13 +48,12 @@ export class LinkConnections {
   }
 
   /** Returns the connection for one call, or undefined if that must use HTTP. Pair it with `release`. */
-  acquire(instance: Instance, needsCancel = false): CallLinkConnection | undefined {
+  acquire(instance: Instance): CallLinkConnection | undefined {
     let connection = this.#byInstance.get(instance);
     if (connection?.isListed !== true) connection = this.#connect(instance);
     if (connection === undefined) return undefined;
     const { link } = connection;
     if (link.peer === undefined || link.silent || this.#draining.has(link)) return undefined;
-    if (needsCancel && link.canCancel !== true) return undefined;
     // The link leads to another process that has taken over the address. HTTP is used instead, because its
     // requests name their target service, and a different service refuses them.
     if (isRegisteredInstance(instance) && link.peer.session !== instance.incarnation) return undefined;

@@ -88,7 +88,7 @@ class LinkAttempt implements Sending {
     const key = terms.idempotencyKey;
     const isKeyValid = key === undefined || linkIdempotencyKeyPattern.test(key);
     const usesLink = isSmall && isKeyValid;
-    const connection = usesLink ? connections.acquire(target.instance, terms.cancelsOnAbort) : undefined;
+    const connection = usesLink ? connections.acquire(target.instance) : undefined;
     if (connection === undefined) {
       this.overHttp = http.send(target);
       return;

@@ -34,8 +34,8 @@ export class MisbehavingPeer {
     this.#handshake = new LinkHandshake({
       role: 'dialler',
       own: {
-        versionMin: 2,
-        versionMax: 2,
+        versionMin: 3,
+        versionMax: 3,
         keyed: false,
         nonce: host.random.bytes(nonceBytes),
         streamWindowBytes: 1000,
