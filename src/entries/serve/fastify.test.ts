@@ -180,3 +180,13 @@ it('refuses a prefix that a route lacks', async () => {
   const app = fastify().register((await serveForTest([office])).fastify, { prefix: '/api' });
   await expect(app.ready()).rejects.toThrow('cannot be registered under the prefix /api');
 });
+
+it("hides Holdfast's own endpoints from the server's Swagger, and no others", async () => {
+  const app = fastify();
+  onTestFinished(() => app.close());
+  const hidden = new Set();
+  app.addHook('onRoute', ({ url, schema }) => void (schema?.hide && hidden.add(url)));
+
+  await app.register((await serveForTest([office])).fastify);
+  expect([...hidden]).toEqual(['/_holdfast/*']);
+});

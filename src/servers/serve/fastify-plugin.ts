@@ -1,5 +1,11 @@
 import type { IncomingMessage } from 'node:http';
-import type { FastifyInstance, FastifyPluginCallback, FastifyReply, FastifyRequest } from 'fastify';
+import type {
+  FastifyInstance,
+  FastifyPluginCallback,
+  FastifyReply,
+  FastifyRequest,
+  FastifySchema,
+} from 'fastify';
 import { internalPrefix } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { EmbeddedRequestListener, EmbeddedRoute } from './listener.ts';
@@ -66,7 +72,9 @@ export function fastifyPluginOf(embedded: EmbeddedRequestListener): FastifyPlugi
     scope.addContentTypeParser('*', (_request, _body, parsed) => parsed(null));
 
     const mount = (id: string, { url, methods }: MountedPath): void => {
-      const route = { url: url.slice(prefix.length), constraints: { [name]: id }, handler };
+      // `hide` keeps Holdfast's own endpoints out of the document of @fastify/swagger.
+      const hidden = id === internalId && { schema: { hide: true } as FastifySchema };
+      const route = { url: url.slice(prefix.length), constraints: { [name]: id }, handler, ...hidden };
       for (const method of scope.supportedMethods.filter((each) => methods?.includes(each) ?? true)) {
         try {
           scope.route({ ...route, method, exposeHeadRoute: false, prefixTrailingSlash: 'slash' });

@@ -1,26 +1,19 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync } from 'node:fs';
 import { chown, mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
+import { findProgram } from '../../../private-servers/index.ts';
 
 /** The servers refuse to run as root, so root runs them as `nobody`. */
 const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : undefined;
 const options = { ...user, cwd: '/', env: { PATH: process.env.PATH, LC_ALL: 'C' } };
 
-/** Debian keeps these programs outside PATH. */
 function locate(program: string): string {
-  const root = '/usr/lib/postgresql';
-  const versions = existsSync(root) ? readdirSync(root).sort((a, b) => Number(b) - Number(a)) : [];
-  const folders = [
-    ...versions.map((version) => path.join(root, version, 'bin')),
-    ...(process.env.PATH ?? '').split(path.delimiter),
-    '/usr/sbin',
-  ];
-  const found = folders.map((folder) => path.join(folder, program)).find((file) => existsSync(file));
+  // Debian keeps PgBouncer in /usr/sbin, which an ordinary user's PATH lacks.
+  const found = findProgram(program, [process.env.PATH ?? '', '/usr/sbin'].join(path.delimiter));
   if (found !== undefined) return found;
   throw new Error(`This test needs ${program} (Debian: apt-get install postgresql pgbouncer).`);
 }
