@@ -14,7 +14,7 @@ x-app: &app
     driver: json-file
     options:
       max-size: 10m
-  stop_grace_period: 30s
+  stop_grace_period: 135s
   healthcheck:
     test:
       - CMD-SHELL

@@ -28,8 +28,10 @@ export const limits = {
   watchRestartsPerCore: 3,
   /** How long `up` may take to check a process's files before it restarts the process. */
   sourceCheckMaxMs: 30_000,
-  /** How long a process may drain before it is killed. */
+  /** How long a process may drain before it is killed, unless it reports a longer wait for requests. */
   drainMaxMs: 12_000,
+  /** The time that a process gets to close after the wait that it has reported. */
+  drainClosingMs: 5_000,
   /** How long `up` waits for its last log lines to be exported. */
   ownLogsLeaveMaxMs: 500,
   /** How long `up` waits for all processes to be ready before it reports those that are not. */
@@ -42,8 +44,8 @@ export const limits = {
   listedWaitMaxMs: 5000,
   /** Time for a registry change to reach its watchers, before the next instance is stopped. */
   watchPropagationMs: 200,
-  /** The total time that a command waits for all the instances that it restarts. */
-  restartAllMaxMs: 30 * 60_000,
+  /** The total time that a command waits for all the instances that it starts or stops. */
+  actionMaxMs: 30 * 60_000,
   /** How long the other processes wait for the registry at startup. */
   registryWaitMaxMs: 3000,
   /**

@@ -2,13 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { shellQuote } from '../foundation/std/index.ts';
-import { commandsForRunning, npm } from './package-commands.ts';
-
-/**
- * Messages name commands like this, and the terminal's output replaces it with `ownCommand()`. As it stands,
- * it would be refused in a project of pnpm, and would fetch an unrelated package where Holdfast is missing.
- */
-export const installedCommand = npm.holdfast;
+import { commandsForRunning } from './package-commands.ts';
 
 const binPath = 'src/cli/bin.mjs';
 /** bin.mjs is not compiled, so it is in `src` in the published package too. */

@@ -160,7 +160,9 @@ it("works after the steps of its Dockerfile, run on a copy of the build's contex
   fs.cpSync(context, path.join(work, 'image'), { recursive: true, filter: withoutModules });
   const image = terminal(`image/${project}`);
   fs.rmSync(path.join(image.cwd, 'web/dist'), { recursive: true });
-  await terminal('image').run(`PROJECT=${project}; ${install}`);
+  await terminal('image').run(
+    `PROJECT=${project}; PNPM_VERSION=12; PATH=${work}/global/bin:$PATH; ${install}`,
+  );
   expect(fs.existsSync(path.join(image.cwd, 'node_modules/vite'))).toBe(false);
 
   image.env.NODE_ENV = 'production';

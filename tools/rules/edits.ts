@@ -186,7 +186,7 @@ export const editsByTestFile: Readonly<Record<string, readonly BreakingEdit[]>> 
     {
       fault: 'a drain cuts off requests in flight',
       file: 'src/application/service/lifecycle/drain.ts',
-      from: 'atMost(limits.drainTimeoutMs)',
+      from: 'atMost(parts.deadline.fix(signalledAtMs, closedAtMs) - closedAtMs)',
       to: '0',
     },
   ],

@@ -239,6 +239,7 @@ export function implement<
       const { endpoints, scope, close } = await openTypedService(api, options, context);
       app.addHook('onClose', close);
 
+      for (const { operation } of api.bindings) context.allowRequestTime?.(operation.timeoutMs ?? 0);
       refuseOtherRoutes(app, api);
       addEndpoints(app, endpoints, context);
 

@@ -93,6 +93,8 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    * still listens, and serves the requests that reach it.
    */
   setNotReady?(reason: string | undefined): void;
+  /** @internal Lets a drain wait for a request that may take `timeoutMs`. The longest one counts. */
+  allowRequestTime?(timeoutMs: number): void;
   /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */
   serveWith(make: MakeFront): void;
 }

@@ -75,7 +75,10 @@ export const limits = {
   closeTurnsMax: 200,
   /** For this long, a turn that accepts a connection does not count towards `closeTurnsMax`. */
   closeBacklogMs: 2_000,
-  /** How long requests in flight may take to finish. */
+  /**
+   * How long streams may take to finish during a drain. Requests get at least as long, and longer if the
+   * service declares a longer timeout.
+   */
   drainTimeoutMs: 10_000,
   /** How long the service's `onClose` hooks, its calls and its deregistration may take. */
   closeTimeoutMs: 2_000,

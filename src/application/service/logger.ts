@@ -8,7 +8,7 @@ import type { ServiceEnvironment } from './settings/environment.ts';
 export function serviceLogger(
   definition: ServiceDefinition,
   host: Host,
-  env: Pick<ServiceEnvironment, 'logFormat' | 'logLevel' | 'instance'>,
+  env: Pick<ServiceEnvironment, 'logFormat' | 'logLevel' | 'instance' | 'variables'>,
 ): Logger {
   return createLogger({
     format: env.logFormat,
@@ -16,6 +16,7 @@ export function serviceLogger(
     service: definition.label ?? definition.name,
     about: { name: definition.name, version: definition.version, instance: env.instance },
     trace: currentContext,
+    command: env.variables.HOLDFAST_STARTED_AS,
     wallMs: () => host.clock.wallMs(),
   });
 }

@@ -1,7 +1,8 @@
 import type { Writable } from 'node:stream';
 import { styleText } from 'node:util';
+import { installedCommand, withHoldfastCommand } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { installedCommand, ownCommand } from '../own-command.ts';
+import { ownCommand } from '../own-command.ts';
 import { visibleWidthOf, wrapLine } from './fold.ts';
 import { sanitizeLine } from './safe-line.ts';
 
@@ -125,7 +126,7 @@ export class TerminalOutput {
   }
 
   #withCommand(text: string): string {
-    return text.replaceAll(installedCommand, () => this.#command);
+    return withHoldfastCommand(text, this.#command);
   }
 
   dim(text: string): string {

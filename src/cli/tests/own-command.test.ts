@@ -56,3 +56,21 @@ it('prints a command that works in a folder without Holdfast', async () => {
   const [, command] = /See: (node .*)/.exec(cli.err);
   expect(execSync(command, { cwd: folder.path, encoding: 'utf8' })).toContain('Usage: holdfast ps');
 });
+
+it('words the commands in the log of serve as it was started', async () => {
+  const folder = new TestFolder("export default { services: { app: { module: './app.ts' } } };");
+  onTestFinished(() => folder.close());
+  folder.write(
+    'app.ts',
+    `import { defineService } from '${import.meta.resolve('holdfast')}';
+    import { HoldfastError } from '${import.meta.resolve('holdfast/std')}';
+    export default defineService({ name: 'app', http() {
+      throw new HoldfastError('failed_precondition', 'Run npx holdfast db copy');
+    } });`,
+  );
+
+  const { out } = await folder
+    .start(['serve'], { PORT: '0', HOLDFAST_STARTED_AS: 'pnpm holdfast' })
+    .result();
+  expect(out).toContain('Run pnpm holdfast db copy');
+});

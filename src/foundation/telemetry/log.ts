@@ -1,3 +1,4 @@
+import { withHoldfastCommand } from '../std/index.ts';
 import {
   callbackLogDestination,
   FileLogDestination,
@@ -64,6 +65,8 @@ export interface LoggerOptions {
   readonly trace?: (() => LogTraceIds | undefined) | undefined;
   /** Milliseconds since the Unix epoch. */
   readonly wallMs?: (() => number) | undefined;
+  /** @internal The words that start Holdfast, for a command that the text of `error` advises. */
+  readonly command?: string | undefined;
 }
 
 export function createLogger(options: LoggerOptions): Logger {
@@ -71,7 +74,7 @@ export function createLogger(options: LoggerOptions): Logger {
   const destination =
     options.write === undefined ? standardOutputLogDestination() : callbackLogDestination(options.write);
   const lines = linesOf(options, { destination, wallMs, trace });
-  const copies: Copies = { take: undefined, wallMs, trace };
+  const copies: Copies = { take: undefined, wallMs, trace, command: options.command };
   const root = new LevelLogger(lines, weights[options.level], destination, copies, {});
   const log = options.service === undefined ? root : root.child({ service: options.service });
   if (destination instanceof FileLogDestination) {
@@ -120,6 +123,7 @@ interface Copies {
   take: ((record: LogRecord) => void) | undefined;
   readonly wallMs: () => number;
   readonly trace: () => LogTraceIds | undefined;
+  readonly command: string | undefined;
 }
 
 type Phrase = string | LogFields;
@@ -191,8 +195,10 @@ class LevelLogger implements Logger {
 
   #write(level: Exclude<LogLevel, 'silent'>, phrase: Phrase, fields: LogFields | undefined): void {
     const lead = typeof phrase === 'string' ? phrase : '';
-    const given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
+    let given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
     if (isRepeatedConsequence(given.error, this.#copies.wallMs)) return;
+    if (typeof given.error === 'string')
+      given = { ...given, error: withHoldfastCommand(given.error, this.#copies.command) };
 
     const own = sanitizeLogFields(
       weights[level] >= weights.error || isBug(given.error) ? withErrorStackField(given) : given,

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import { unmappedAddress } from '../std/index.ts';
 import { nodeCrypto, nodeTls } from './builtin.ts';
 import { describeCertificate, describeTlsVerificationFailure } from './describe.ts';
 import type { ReloadingCertificateFiles, TlsCredentials } from './files.ts';
@@ -100,7 +101,10 @@ export class TlsAcceptor {
   }
 }
 
-/** Returns an id that is the same for a TCP socket and the TLS socket on top of it. */
-function idOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
-  return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
+/**
+ * Returns an id that is the same for a TCP socket and the TLS socket on top of it, even if only one of them
+ * reports IPv4 addresses in their plain form.
+ */
+function idOf({ localAddress = '', localPort, remoteAddress = '', remotePort }: Socket): string {
+  return `${unmappedAddress(localAddress)} ${localPort} ${unmappedAddress(remoteAddress)} ${remotePort}`;
 }

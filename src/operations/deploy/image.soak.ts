@@ -1,7 +1,7 @@
 // The image of a user's project, from the packed package and the Dockerfile that `init` writes; and the
 // default command of the repository's image. Needs podman.
 
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -49,6 +49,31 @@ it('runs a service of a new project, and stops it on SIGTERM', async () => {
   expect(compiledFiles).toBeGreaterThan(500);
   await podman.run('stop', id);
   expect(await podman.run('inspect', '--format={{.State.ExitCode}}', id)).toBe('0');
+});
+
+it('serves a project from pnpm init over IPv4 and IPv6', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-project-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }), 300_000);
+  const [copy, project] = [join(folder, 'copy'), join(folder, 'shop')];
+  await runProgram('cp', ['-a', repositoryRoot, copy]);
+  mkdirSync(project);
+  await runProgram('npm', ['pack', '--pack-destination', project], { cwd: copy });
+  await runProgram('npm', ['install', '--prefix', folder, 'pnpm@12']);
+  const pnpm = (...args: string[]) =>
+    runProgram(join(folder, 'node_modules/.bin/pnpm'), args, { cwd: project });
+  const [tarball] = readdirSync(project);
+  await pnpm('init');
+  await pnpm('add', `./${tarball}`, 'zod');
+  await pnpm('holdfast', 'init');
+  await runProgram('chmod', ['755', folder]);
+  await podman.build(project, 'localhost/shop:dev');
+
+  const port = await freePort();
+  await start('-v=/data', `-e=PORT=${port}`, 'localhost/shop:dev');
+  for (const host of ['127.0.0.1', '[::1]'])
+    await expect
+      .poll(() => get(`http://${host}:${port}/ready`), longPollOptions)
+      .toEqual({ status: 'ready' });
 });
 
 it("runs a kvs replica on port 8090 by default, in the repository's image", async () => {

@@ -12,8 +12,10 @@ export const deploymentDefaults = {
   cpuTargetPercent: 70,
   /** Kubernetes stops routing to a pod some time after it sends SIGTERM. */
   drainDelayMs: 5_000,
-  /** Covers the drain delay, 10 s for requests in flight, and the closing of stores. */
-  stopGraceS: 30,
+  /** The longest that a service waits for its requests after SIGTERM, without HOLDFAST_DRAIN_TIMEOUT_MS. */
+  drainWaitMaxS: 120,
+  /** The time after that wait, for the closing of stores. */
+  closingS: 15,
 } as const;
 
 /** The user in the image. */

@@ -19,6 +19,8 @@ export interface DeploymentWorkload {
   readonly redisVariable: string | undefined;
   /** Undefined for a command without a health path: only its port can be checked. */
   readonly readyPath: string | undefined;
+  /** How long after SIGTERM it may be killed. */
+  readonly stopGraceS: number;
   /** Its variables besides secrets and its own addresses. */
   readonly env: Readonly<Record<string, string>>;
 }
@@ -91,6 +93,7 @@ function workloadOf(
     postgresVariable: engineVariable('postgres', isStoringGateway, 'DATABASE_URL'),
     redisVariable: engineVariable('redis', role === 'registry', registryRedisVariable),
     readyPath: program?.command === undefined ? '/ready' : program.health,
+    stopGraceS: stopGraceSOf(spec),
     env: {
       HOST: '0.0.0.0',
       PORT: String(port),
@@ -135,6 +138,11 @@ function problemOf(workload: DeploymentWorkload, onSqlite: readonly string[]): s
 const portOf = ({ port }: ProcessSpec): number => port || deploymentDefaults.port;
 
 const variablesOf = (spec: ProcessSpec): ProcessSpec['env'] => ({ ...spec.env, ...spec.deploy?.env });
+
+function stopGraceSOf(spec: ProcessSpec): number {
+  const overrideS = Math.ceil(Number(variablesOf(spec).HOLDFAST_DRAIN_TIMEOUT_MS) / 1_000) || 0;
+  return Math.max(overrideS, deploymentDefaults.drainWaitMaxS) + deploymentDefaults.closingS;
+}
 
 function uses(spec: ProcessSpec, placeholder: string): boolean {
   return Object.values(variablesOf(spec)).some((value) => value.includes(`{${placeholder}}`));

@@ -78,7 +78,9 @@ async function monitor(): Promise<void> {
 function setState(next: InstanceState): void {
   if (next !== state) announcement?.setState(next);
   state = next;
-  if (process.connected) process.send?.({ type: 'state', state, port, incarnation, listed }, () => {});
+  const drainWaitMaxMs = state === 'draining' ? env.drainTimeoutMs : undefined;
+  const report = { type: 'state', state, port, incarnation, listed, drainWaitMaxMs };
+  if (process.connected) process.send?.(report, () => {});
 }
 
 async function drain(): Promise<void> {

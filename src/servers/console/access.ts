@@ -67,7 +67,7 @@ function checkSource({ headers, method }: FastifyRequest, host: string): void {
 
 const tokenNeededText =
   'This console needs its address with the token in it. holdfast up prints it below its table, ' +
-  'as "See it all", and so does: npx holdfast console';
+  'as "See it all", and so does the command holdfast console.';
 
 function refuse({ headers }: FastifyRequest, reply: FastifyReply): FastifyReply {
   if (!headers.accept?.includes('text/html')) throw new HoldfastError('unauthenticated', tokenNeededText);
@@ -93,7 +93,8 @@ const tokenNeededPage = `<!doctype html>
 </style>
 <h1>This console needs its token</h1>
 <p>Open the address that <code>holdfast up</code> printed below its table, after “See it all”.
-From any terminal, <code>npx holdfast console</code> prints it again.</p>
+From any terminal, <code>npx holdfast console</code> prints it again. With pnpm, write <code>pnpm</code>
+in place of <code>npx</code>.</p>
 </html>
 `;
 

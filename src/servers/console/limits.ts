@@ -16,8 +16,8 @@ export const limits = {
   /** Metrics older than this many periods are no longer shown as current. */
   metricsPeriodsMax: 4,
   controlTimeoutMs: 3_000,
-  /** The timeout of an action, which is long because restarts are sequential. */
-  actTimeoutMs: 120_000,
+  /** The timeout of an action, which is long because restarts are sequential and wait for requests. */
+  actTimeoutMs: 600_000,
   drillStopTimeoutMs: 40_000,
   /** Delay before the console resubscribes to drill events after `holdfast up` has closed the connection. */
   followPauseMs: 1_000,

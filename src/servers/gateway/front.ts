@@ -14,12 +14,14 @@ import { RequestRouter } from './request-router.ts';
 export interface GatewayHttpServerOptions {
   readonly activeConfig: ActiveGatewayConfig;
   readonly port: FrontPort;
+  readonly idleTimeoutMs: number;
   readonly checkEveryMs?: number | undefined;
 }
 
 /** Manages the lifecycle of all client connections of the gateway. */
 export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
   isDraining = false;
+  readonly idleSecondsMax: number;
   readonly #options: GatewayHttpServerOptions;
   readonly #clock: Clock;
   readonly #router: RequestRouter;
@@ -30,6 +32,7 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
 
   constructor(options: GatewayHttpServerOptions) {
     this.#options = options;
+    this.idleSecondsMax = Math.ceil(options.idleTimeoutMs / 1_000);
     const { host } = options.activeConfig.options;
     this.#clock = host.clock;
     this.#router = new RequestRouter(options.activeConfig, options.port.requests);
@@ -96,6 +99,10 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
     await noneComes;
     if (this.#clients.size > 0) await new Promise<void>((resolve) => this.#empty.push(resolve));
     this.#stop();
+  }
+
+  destroyStreams(): void {
+    for (const client of this.#clients) if (client.isStreaming) client.destroy();
   }
 
   destroy(): void {

@@ -19,8 +19,6 @@ export const limits = {
   checkEveryMs: 1_000,
   /** The timeout from the first byte of a request head to its end. */
   headSecondsMax: 10,
-  /** The idle timeout between requests, which is longer than that of clients and load balancers. */
-  idleSecondsMax: 65,
   /** A client that sends a body or reads a response more slowly than this, for this long, is cut off. */
   bytesPerSecondMin: 64,
   slowSecondsMax: 30,

@@ -50,7 +50,7 @@ export function gatewayService(
   source: GatewayConfigSource,
   options: GatewayOptions = {},
 ): ServiceDefinition {
-  const { rules } = source;
+  const { rules, idleTimeoutMs } = source;
   const { checkEveryMs, workersAt } = options;
   let current: ActiveGatewayConfig | undefined;
   return defineService({
@@ -91,11 +91,11 @@ export function gatewayService(
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {
-        const front = new GatewayHttpServer({ activeConfig, port, checkEveryMs });
+        const front = new GatewayHttpServer({ activeConfig, port, idleTimeoutMs, checkEveryMs });
         if (workersAt === undefined) return front;
         return new GatewayWorkerPool({ clock: host.clock, log, sharing, port: workersAt }).join(front);
       });
-      const rulesNow = followRules(source, activeConfig);
+      const rulesNow = followRules(source, activeConfig, context);
       app.get('/_holdfast/gateway', { onRequest: requireKey }, () => gatewayState(rulesNow(), source.file));
       app.addHook('onClose', async () => {
         source.close();
@@ -121,16 +121,22 @@ async function readRevocationsAtStart(
 }
 
 /** Adopts every change of the rules, and returns a function that gives the current ones. */
-function followRules(source: GatewayConfigSource, activeConfig: ActiveGatewayConfig): () => GatewayRules {
+function followRules(
+  source: GatewayConfigSource,
+  activeConfig: ActiveGatewayConfig,
+  context: ServiceContext,
+): () => GatewayRules {
   const { coordinator, host, log } = activeConfig.options;
   const atStart = source.rules;
   let now = atStart;
+  allowTimeOfRoutes(atStart, context);
 
   source.watch({
     clock: host.clock,
     changed(next) {
       now = next;
       warnAfterChange(atStart, next, log);
+      allowTimeOfRoutes(next, context);
       activeConfig.adopt(next);
       coordinator.adopt(next.transactions).catch((error) => log.error({ status: 'error', error }));
       log.info('rules changed', { routes: next.routes.length });
@@ -138,6 +144,10 @@ function followRules(source: GatewayConfigSource, activeConfig: ActiveGatewayCon
     refused: (why) => log.error({ status: 'rules not changed', error: why }),
   });
   return () => now;
+}
+
+function allowTimeOfRoutes({ routes }: GatewayRules, context: ServiceContext): void {
+  for (const { timeoutMs } of routes) context.allowRequestTime?.(timeoutMs);
 }
 
 /** What depends on whether a client calls the gateway by a local name. */

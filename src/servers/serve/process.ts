@@ -263,6 +263,7 @@ export class MultiServiceProcess {
       { host, env: variables, onBug, discovery: directory.discoveryFor('gateway'), isAuxiliary: !hasPort },
       { hasPort, connections: this.#connections, front },
     );
+    for (const { drainDeadline } of this.#services) this.#front.drainDeadline.allowFor(drainDeadline);
     if (this.#plan.hasRoutes) directory.add(this.#front);
   }
 
@@ -300,7 +301,7 @@ export class MultiServiceProcess {
   async #drain(timeoutMs: number | undefined): Promise<void> {
     const detached = this.#operatorEndpoint?.close();
     if (this.#front === undefined) await this.#finishWork();
-    else await this.#front.drain(timeoutMs);
+    else await this.#drainFront(this.#front, timeoutMs);
     await Promise.all(this.#services.map((service) => service.drain(timeoutMs)));
 
     this.#revocations.close();
@@ -310,6 +311,12 @@ export class MultiServiceProcess {
     await detached;
     this.#releaseData?.();
     this.#unexport?.();
+  }
+
+  /** The services get only what the gateway leaves of the time for the requests in flight. */
+  async #drainFront(front: ColocatedService, timeoutMs: number | undefined): Promise<void> {
+    await front.drain(timeoutMs);
+    for (const { drainDeadline } of this.#services) drainDeadline.follow(front.drainDeadline);
   }
 }
 

@@ -8,6 +8,7 @@ import type { LinkRpcServer } from '../links/link-endpoints.ts';
 import type { PortListener } from '../port/listener.ts';
 import type { RequestIntake } from '../requests/intake.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
+import type { DrainDeadline } from './drain-deadline.ts';
 import type { LazyGrpcServerTransport } from './grpc-transport.ts';
 import type { RegistryConnection } from './registration.ts';
 import { within } from './waiting.ts';
@@ -18,6 +19,7 @@ export interface DrainDependencies {
   readonly limits: ServiceLimits;
   /** The port stays open at least this long, for load balancers that do not watch the registry. */
   readonly delayMs: number;
+  readonly deadline: DrainDeadline;
   readonly log: Logger;
   readonly listener: PortListener;
   readonly intake: RequestIntake;
@@ -34,12 +36,13 @@ export interface DrainDependencies {
 
 /**
  * Shuts a service down gracefully. It first registers as draining, and refuses new connections only after
- * callers have had time to notice. Requests in flight, and new ones on open connections, may finish within
- * `limits.drainTimeoutMs`; the rest is aborted. `timeoutMs` bounds the whole drain.
+ * callers have had time to notice. Requests in flight, and new ones on open connections, may finish until
+ * the `deadline`; the rest is aborted. `timeoutMs` bounds the whole drain.
  */
 export async function drainService(parts: DrainDependencies, timeoutMs?: number): Promise<void> {
   const { clock, limits, log, listener, intake, grpc, registry } = parts;
-  const endMs = clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+  const signalledAtMs = clock.nowMs();
+  const endMs = signalledAtMs + (timeoutMs ?? Number.POSITIVE_INFINITY);
   const atMost = (boundMs: number): number => Math.max(0, Math.min(boundMs, endMs - clock.nowMs()));
 
   listener.startDraining();
@@ -61,11 +64,10 @@ export async function drainService(parts: DrainDependencies, timeoutMs?: number)
   grpc?.stopAccepting();
   const ending = parts.finishWork();
   parts.linkEndpoints?.drain();
-  const isDone = await within(
-    clock,
-    atMost(limits.drainTimeoutMs),
-    finished(parts, Promise.all([closed, ending])),
-  );
+
+  const closedAtMs = clock.nowMs();
+  const waitMs = atMost(parts.deadline.fix(signalledAtMs, closedAtMs) - closedAtMs);
+  const isDone = await waitForRequests(parts, waitMs, finished(parts, Promise.all([closed, ending])));
   // The warning is logged only if requests are in flight, because closing idle connections loses nothing.
   if (!isDone && inFlight(parts) > 0) log.warn('cut off', { under_way: inFlight(parts) });
   grpc?.destroy();
@@ -83,6 +85,23 @@ export async function drainService(parts: DrainDependencies, timeoutMs?: number)
   intake.close();
   log.info('stopped');
   await parts.telemetry.close(atMost(limits.telemetryFlushMs));
+}
+
+/**
+ * Resolves to whether `finishing` ended within `waitMs`. Streams and gRPC calls declare no timeout and may
+ * never end, so they are cut off after `limits.drainTimeoutMs`.
+ */
+async function waitForRequests(
+  { clock, limits, listener, grpc }: DrainDependencies,
+  waitMs: number,
+  finishing: Promise<void>,
+): Promise<boolean> {
+  if (waitMs <= limits.drainTimeoutMs) return within(clock, waitMs, finishing);
+  if (await within(clock, limits.drainTimeoutMs, finishing)) return true;
+
+  listener.destroyStreams();
+  grpc?.destroy();
+  return within(clock, waitMs - limits.drainTimeoutMs, finishing);
 }
 
 function inFlight({ intake, grpc, listener }: DrainDependencies): number {

@@ -177,7 +177,7 @@ describe('a service with an IPC channel to its parent', () => {
     expect(subject.messages).toEqual([
       { type: 'state', state: 'starting', port: 0 },
       { type: 'state', state: 'ready', port, incarnation: expect.any(String) },
-      { type: 'state', state: 'draining', port, incarnation: expect.any(String) },
+      { type: 'state', state: 'draining', port, incarnation: expect.any(String), drainWaitMaxMs: 10_000 },
     ]);
   });
 

@@ -7,6 +7,7 @@ import type { ServiceContext } from '../define.ts';
 import type { RouteIndex } from '../http/route-index.ts';
 import type { ServiceLimits } from '../limits.ts';
 import type { Variables } from '../settings/environment.ts';
+import type { DrainDeadline } from './drain-deadline.ts';
 
 export interface StartOptions {
   readonly host: Host;
@@ -47,6 +48,8 @@ export interface InstanceStateUpdate {
   readonly incarnation: string;
   /** Whether a registry lists the instance yet; undefined for a service that does not register. */
   readonly listed?: boolean | undefined;
+  /** In the state `draining`: how long the instance may wait for its requests, for its supervisor. */
+  readonly drainWaitMaxMs?: number | undefined;
 }
 
 export interface RunningService {
@@ -69,6 +72,7 @@ export interface RunningService {
 export interface ColocatedService extends RunningService {
   readonly context: ServiceContext;
   readonly isDatabaseReady: boolean;
+  readonly drainDeadline: DrainDeadline;
   /** Undefined if `rewriteUrl` decides which route a path has. */
   readonly routeIndex: RouteIndex | undefined;
   acceptsWebSockets(): boolean;

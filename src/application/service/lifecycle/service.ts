@@ -16,7 +16,7 @@ import { limits as defaultLimits, type ServiceLimits } from '../limits.ts';
 import type { LinkRpcServer } from '../links/link-endpoints.ts';
 import { MalformedRequestResponder } from '../port/client-errors.ts';
 import { PortListener } from '../port/listener.ts';
-import { checkPortIsFree, httpBaseUrlOf, listenOnPort } from '../port/open-port.ts';
+import { checkPortIsFree, httpBaseUrlOf } from '../port/open-port.ts';
 import {
   customProtocol,
   customProtocolNoRegistryError,
@@ -34,6 +34,7 @@ import { ServiceTelemetry } from '../telemetry/telemetry.ts';
 import { reportAssertionFailure } from './bugs.ts';
 import { acceptCallLinks } from './call-links.ts';
 import { type DrainDependencies, drainService } from './drain.ts';
+import { DrainDeadline } from './drain-deadline.ts';
 import { setInstanceEjected } from './ejection.ts';
 import { type LazyGrpcServerTransport, openGrpcTransport } from './grpc-transport.ts';
 import { ReportedInstanceState } from './instance-state.ts';
@@ -51,6 +52,7 @@ export interface ServiceRuntimeOptions extends StartOptions {
 export class ServiceRuntime implements ColocatedService {
   readonly name: string;
   readonly log: Logger;
+  readonly drainDeadline: DrainDeadline;
   readonly #definition: ServiceDefinition;
   readonly #options: ServiceRuntimeOptions;
   readonly #env: ServiceEnvironment;
@@ -83,7 +85,6 @@ export class ServiceRuntime implements ColocatedService {
     log: Logger,
   ) {
     const { host, colocation } = options;
-    const { clock } = host;
     this.#definition = definition;
     this.#options = options;
     this.#env = env;
@@ -93,6 +94,7 @@ export class ServiceRuntime implements ColocatedService {
     const limits = { ...defaultLimits, ...definition.limits, ...options.limits };
     const errorBody = withErrorBodyFallback(definition.errorBody, log);
     this.#limits = limits;
+    this.drainDeadline = new DrainDeadline(limits, env);
     const addresses = definition.addresses?.(env.variables) ?? {};
     const onListed = (): void => this.#state.setListed();
     this.#registry = new RegistryConnection({
@@ -112,7 +114,7 @@ export class ServiceRuntime implements ColocatedService {
       host,
       colocation,
     });
-    this.#clientErrors = new MalformedRequestResponder({ clock, limits, errorBody });
+    this.#clientErrors = new MalformedRequestResponder({ clock: host.clock, limits, errorBody });
     const { requests } = this.#telemetry;
     const onBug = (error: AssertionFailure): void => reportAssertionFailure(error, this.log, options.onBug);
     const names = [this.name, options.env?.HOLDFAST_SERVICE ?? this.name];
@@ -295,6 +297,7 @@ export class ServiceRuntime implements ColocatedService {
       linkAddress: () => this.#linkEndpoints?.address,
       serveDirectly: (routes) => this.#serveDirectly(routes),
       setNotReady: (reason) => this.#state.setNotReady(reason),
+      allowRequestTime: (timeoutMs) => this.drainDeadline.allow(timeoutMs),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
     };
   }
@@ -351,12 +354,8 @@ export class ServiceRuntime implements ColocatedService {
 
     const listener = must(this.#listener, 'a listener');
     const reusePort = this.#options.sharesPort !== undefined;
-    const backlog = this.#limits.acceptBacklog;
-    const place = { host: this.host, port: this.#requestedPort, reusePort, backlog };
-    this.#port = await listenOnPort(listener.server, place);
-    if (this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true') {
-      await listenOnPort(listener.secondServer(), { ...place, host: '127.0.0.1', port: this.#port });
-    }
+    const place = { host: this.host, port: this.#requestedPort, reusePort };
+    this.#port = await listener.listen(place, this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true');
     // A failed accept (too many open files) concerns one connection; the service goes on.
     listener.server.on('error', (error) => this.log.error({ status: 'error', error }));
   }
@@ -375,7 +374,8 @@ export class ServiceRuntime implements ColocatedService {
 
     const { incarnation, isAnnounced } = this.#registry;
     const listed = isAnnounced ? this.#state.isListed : undefined;
-    this.#options.onState?.({ state: this.state, port: this.#port, incarnation, listed });
+    const drain = this.state === 'draining' && { drainWaitMaxMs: this.drainDeadline.waitMaxMs };
+    this.#options.onState?.({ state: this.state, port: this.#port, incarnation, listed, ...drain });
   }
 
   #parts(): DrainDependencies {
@@ -383,6 +383,7 @@ export class ServiceRuntime implements ColocatedService {
       clock: this.#options.host.clock,
       limits: this.#limits,
       delayMs: this.#env.drainDelayMs ?? 0,
+      deadline: this.drainDeadline,
       log: this.log,
       listener: this.#listener as PortListener,
       intake: this.#intake,

@@ -28,6 +28,8 @@ export class ConnectionRequestCounts {
   isHttp2 = false;
   /** An `HttpFront` has handed the connection to the Fastify app for one request. */
   isLent = false;
+  /** The response that is being sent is an event stream. */
+  isStreaming = false;
   timer: Timer | undefined;
 
   constructor(acceptedAtMs: number) {
@@ -104,6 +106,7 @@ export class ConnectionTracker {
     const mine = socket[use];
     if (mine === undefined) return;
     mine.responses += 1;
+    mine.isStreaming = false;
     if (mine.responses < mine.read) return;
     mine.quietBytes = socket.bytesRead;
     if (this.#quietMs === undefined) return;
@@ -133,6 +136,10 @@ export class ConnectionTracker {
   whenEmpty(): Promise<void> {
     if (this.#sockets.size === 0) return Promise.resolve();
     return new Promise((resolve) => this.#empty.push(resolve));
+  }
+
+  destroyStreams(): void {
+    for (const socket of this.#sockets) if (socket[use]?.isStreaming) socket.destroy();
   }
 
   destroy(): void {

@@ -59,8 +59,10 @@ export function connectionAwareResponseClass(
     if (addressee !== undefined) this.setHeader(addresseeHeader, addressee);
     const response = writeHead.call(this, status, reason, headers);
     // An event stream lasts as long as the client listens, so its latency ends at the headers.
-    if (isEventStream(this, typeof reason === 'object' ? reason : headers))
+    if (isEventStream(this, typeof reason === 'object' ? reason : headers)) {
       recordResponseSent(this, clock.nowMs());
+      if (use !== undefined) use.isStreaming = true;
+    }
     return response;
   };
   Response.prototype.writeHead = override as typeof Response.prototype.writeHead;

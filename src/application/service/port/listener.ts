@@ -8,7 +8,9 @@ import type { RequestTelemetry } from '../telemetry/requests.ts';
 import { ConnectionTracker, type ConnectionTrackerOptions } from './connections.ts';
 import { connectionAwareResponseClass } from './counted-responses.ts';
 import { readUntilProtocolKnown, startsWithBytes } from './first-bytes.ts';
+import { listenOnPort } from './open-port.ts';
 import type { CustomProtocol } from './own-protocol.ts';
+import { usePlainAddresses } from './plain-addresses.ts';
 import type { ListenerTlsTerminator } from './port-tls.ts';
 
 // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
@@ -159,8 +161,19 @@ export class PortListener {
     this.#acceptDirect = (socket, bytes) => accept(socket, bytes, port);
   }
 
+  /** Opens the port, and returns its number. It throws as `listenOnPort` does. */
+  async listen(
+    address: { readonly host: string; readonly port: number; readonly reusePort: boolean },
+    isAlsoOnLoopback: boolean,
+  ): Promise<number> {
+    const options = { ...address, backlog: this.#options.limits.acceptBacklog };
+    const port = await listenOnPort(this.server, options);
+    if (isAlsoOnLoopback) await listenOnPort(this.#secondServer(), { ...options, host: '127.0.0.1', port });
+    return port;
+  }
+
   /** Returns a server for a second address, whose connections are treated like the first one's. */
-  secondServer(): Server {
+  #secondServer(): Server {
     const options = { allowHalfOpen: true, noDelay: true, keepAlive: true };
     this.#second = createTcpServer(options, (socket) => this.server.emit('connection', socket));
     this.#second.maxConnections = this.server.maxConnections;
@@ -208,6 +221,12 @@ export class PortListener {
     return new Promise((resolve) => this.#detectionWaiters.push(resolve));
   }
 
+  /** Cuts off the event streams that have not ended by themselves. */
+  destroyStreams(): void {
+    this.#front?.destroyStreams();
+    this.#connections.destroyStreams();
+  }
+
   /** Cuts off every connection that is left. */
   destroy(): void {
     this.#front?.destroy();
@@ -237,6 +256,7 @@ export class PortListener {
 
   /** `tls` is undefined for a connection that is already decrypted. */
   #detectProtocol(socket: Socket, tls: ListenerTlsTerminator | undefined): void {
+    usePlainAddresses(socket);
     this.#connections.add(socket);
     this.#undetectedCount += 1;
     const starts = [preface, ...this.#ownProtocols.map(({ magic }) => magic)];

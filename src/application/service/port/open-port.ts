@@ -17,7 +17,8 @@ export async function listenOnPort(
 ): Promise<number> {
   const { host, port, reusePort = false, backlog } = place;
   try {
-    server.listen({ host, port, reusePort, backlog });
+    // Without a host, Node listens on `::`, or on 0.0.0.0 if the machine has no IPv6.
+    server.listen({ host: host === '::' ? undefined : host, port, reusePort, backlog });
     await once(server, 'listening');
   } catch (cause) {
     throw new HoldfastError('failed_precondition', whyNot(cause, host, port), { cause });
@@ -31,7 +32,7 @@ export async function listenOnPort(
  */
 export async function checkPortIsFree(host: string, port: number, withinMs: number): Promise<void> {
   const isTaken = await new Promise<boolean>((resolve) => {
-    const socket = connect({ host, port, timeout: withinMs });
+    const socket = connect({ host: reachableHostOf(host), port, timeout: withinMs });
     const settle = (hasResponse: boolean): void => {
       resolve(hasResponse);
       socket.destroy();
@@ -43,6 +44,11 @@ export async function checkPortIsFree(host: string, port: number, withinMs: numb
     socket.on('error', () => settle(false));
   });
   if (isTaken) throw new HoldfastError('failed_precondition', whyNot({ code: 'EADDRINUSE' }, host, port));
+}
+
+/** Returns where this machine reaches a port on `host`. `::` includes IPv4, and IPv6 may be disabled. */
+export function reachableHostOf(host: string): string {
+  return host === '::' ? '127.0.0.1' : host;
 }
 
 /** Returns a base URL such as `http://127.0.0.1:8080`. An IPv6 address is put in brackets. */

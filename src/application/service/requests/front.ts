@@ -19,6 +19,8 @@ export interface HttpFront {
    * resolves. Resolves when none is left.
    */
   close(quietMs: number, noneComes: Promise<void>): Promise<void>;
+  /** Destroys the connections that carry an event stream or a WebSocket. */
+  destroyStreams(): void;
   /** Destroys all remaining connections. */
   destroy(): void;
 }

@@ -21,6 +21,8 @@ export interface ServiceEnvironment {
   readonly advertiseHost?: string | undefined;
   /** `HOLDFAST_DRAIN_DELAY_MS`: how long it keeps serving after a stop signal. */
   readonly drainDelayMs?: number | undefined;
+  /** `HOLDFAST_DRAIN_TIMEOUT_MS`: how long after a stop signal it cuts off the requests in flight. */
+  readonly drainTimeoutMs?: number | undefined;
   /** `HOLDFAST_REGISTRY`: base addresses; empty for `none`. */
   readonly registries: readonly string[];
   /** The instance id, from `HOLDFAST_INSTANCE`. */
@@ -89,6 +91,7 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
     host: read('HOST', parseHost) ?? listenOn,
     advertiseHost: read('HOLDFAST_ADVERTISE_HOST', parseHost),
     drainDelayMs: read('HOLDFAST_DRAIN_DELAY_MS', parseDelay),
+    drainTimeoutMs: read('HOLDFAST_DRAIN_TIMEOUT_MS', parseDelay),
     registries: read('HOLDFAST_REGISTRY', parseRegistries) ?? [defaultRegistry],
     instance: read('HOLDFAST_INSTANCE', parseInstance),
     weight: read('HOLDFAST_WEIGHT', parseWeight) ?? 1,

@@ -29,6 +29,8 @@ export interface ProcessStatusReport {
   readonly incarnation?: string | undefined;
   /** Whether a registry lists the process yet. Undefined if it does not register. */
   readonly listed?: boolean | undefined;
+  /** How long a draining process may wait for its requests in flight. */
+  readonly drainWaitMaxMs?: number | undefined;
 }
 
 export type SupervisorEffect =
@@ -81,6 +83,8 @@ interface Incarnation {
   paused: boolean;
   /** The process is stopping, on request or by itself. */
   draining: boolean;
+  /** How long it may drain before it is killed. */
+  drainMaxMs: number;
   /** The exit was requested. */
   asked: boolean;
   /** When it first reported ready. */
@@ -115,6 +119,11 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       failures: this.#failures,
       lastExit: this.#lastExit,
     };
+  }
+
+  /** How long the current process may drain before it is killed. */
+  get drainMaxMs(): number {
+    return this.#current?.drainMaxMs ?? limits.drainMaxMs;
   }
 
   step(event: SupervisorEvent): readonly SupervisorEffect[] {
@@ -190,6 +199,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
       listed: undefined,
       paused: false,
       draining: false,
+      drainMaxMs: limits.drainMaxMs,
       asked: false,
       readyMs: undefined,
       onProbation: false,
@@ -220,25 +230,30 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     return [{ kind: 'signal', signal: 'SIGKILL' }];
   }
 
-  #reported(atMs: number, { state, incarnation, listed }: ProcessStatusReport): SupervisorEffect[] {
+  #reported(atMs: number, report: ProcessStatusReport): SupervisorEffect[] {
+    const { state, incarnation, listed, drainWaitMaxMs } = report;
     const current = this.#current;
     if (current === undefined) return [];
     const newlyReady = state === 'ready' && current.reported === 'starting';
     current.reported = state;
     current.incarnation = incarnation ?? current.incarnation;
     current.listed = listed;
-    if (state === 'draining' && !current.draining) {
-      // Another process has signalled this one to stop. It gets the same drain timeout as if the supervisor
-      // had done so.
-      current.draining = true;
-      return [{ kind: 'set-timer', delayMs: limits.drainMaxMs }];
-    }
+    if (state === 'draining') return this.#reportedDraining(current, drainWaitMaxMs);
     if (!newlyReady) return [];
     const isFirst = current.readyMs === undefined;
     current.readyMs ??= atMs;
     current.onProbation ||= isFirst && !current.draining && this.#failures > 0 && this.#probationMs > 0;
     if (!current.onProbation) return this.#reportReady(current, atMs);
     return isFirst ? [{ kind: 'set-timer', delayMs: this.#probationMs }] : [];
+  }
+
+  /** A process that someone else has signalled gets the same time as one that the supervisor has stopped. */
+  #reportedDraining(current: Incarnation, waitMaxMs = 0): SupervisorEffect[] {
+    const drainMaxMs = Math.max(current.drainMaxMs, waitMaxMs + limits.drainClosingMs);
+    const isTimerSet = current.draining && drainMaxMs === current.drainMaxMs;
+    current.draining = true;
+    current.drainMaxMs = drainMaxMs;
+    return isTimerSet ? [] : [{ kind: 'set-timer', delayMs: drainMaxMs }];
   }
 
   #reportReady({ pid, startedMs }: Incarnation, atMs: number): SupervisorEffect[] {
@@ -291,7 +306,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     }
     this.#current.asked = true;
     return [
-      { kind: 'report', report: { kind: 'drain-timeout', afterMs: limits.drainMaxMs } },
+      { kind: 'report', report: { kind: 'drain-timeout', afterMs: this.#current.drainMaxMs } },
       { kind: 'signal', signal: 'SIGKILL' },
     ];
   }

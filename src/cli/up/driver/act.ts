@@ -66,7 +66,7 @@ async function act(
   member.send(action);
   switch (action) {
     case 'stop': {
-      const stopped = await member.until(({ state }) => state !== 'draining', stopMaxMs);
+      const stopped = await member.untilDrained(({ state }) => state !== 'draining');
       if (!stopped || member.view.state !== 'stopped') return interrupted(member);
       return done(`${instance} is stopped.`);
     }
@@ -87,8 +87,6 @@ async function act(
   }
 }
 
-const stopMaxMs = limits.drainMaxMs + limits.killWaitMaxMs;
-
 async function started(
   member: SupervisedProcess,
   verb: string,
@@ -97,7 +95,7 @@ async function started(
 ): Promise<ControlActionResult> {
   const { instance } = member.spec;
   // The instance's previous process may still be draining. Its exit is not the result of this action.
-  await member.until(({ pid }) => pid !== pidBefore && pid !== undefined, stopMaxMs);
+  await member.untilDrained(({ pid }) => pid !== pidBefore && pid !== undefined);
   await member.until(({ state }) => state !== 'starting', limits.readyWaitMaxMs);
   // The wait also ends if the process exits meanwhile.
   await member.until(({ state, known }) => known || state !== 'ready', limits.listedWaitMaxMs);

@@ -100,17 +100,10 @@ async function connectAt(
   }
 }
 
-/** Timeout for one start: the old process exits, the new one is ready, and the registry lists it. */
-const startWaitMs =
-  limits.drainMaxMs + limits.killWaitMaxMs + limits.readyWaitMaxMs + limits.listedWaitMaxMs;
-/**
- * Returns the timeout of an action. A restart gets longer, because it handles the instances one at a time,
- * while all other actions run concurrently.
- */
+/** These actions wait for a drain, whose length the process decides. */
+const drainingActions: readonly string[] = ['stop', 'start', 'restart'];
 const actWaitMs = ({ action }: ControlActionRequest): number =>
-  action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;
-/** The timeout of `down` allows for three consecutive drains. */
-const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;
+  drainingActions.includes(action) ? limits.actionMaxMs : limits.readyWaitMaxMs + limits.controlTimeoutMs;
 const healWaitMs = limits.healMaxMs + limits.controlTimeoutMs;
 
 function clientOf(record: SupervisorPidRecord, port: number, key: string): SupervisorControlClient {
@@ -119,7 +112,8 @@ function clientOf(record: SupervisorPidRecord, port: number, key: string): Super
     list: () =>
       requestJson({ port, key, path: controlServerPaths.processes, waitMs: limits.controlTimeoutMs }),
     act: (body) => requestJson({ port, key, path: controlServerPaths.act, body, waitMs: actWaitMs(body) }),
-    down: () => requestJson({ port, key, path: controlServerPaths.down, body: {}, waitMs: downWaitMs }),
+    down: () =>
+      requestJson({ port, key, path: controlServerPaths.down, body: {}, waitMs: limits.actionMaxMs }),
     drills: createSupervisorDrillClient(port, key),
   };
 }

@@ -111,7 +111,7 @@ export class ProcessFleet {
     for (const role of stopOrder) {
       const group = this.#of(role);
       for (const member of group) member.send('stop');
-      await stopped(group, limits.drainMaxMs + limits.killWaitMaxMs);
+      await stopped(group, (member) => member.untilDrained(isStopped));
     }
   }
 
@@ -128,7 +128,7 @@ export class ProcessFleet {
     this.#ending = true;
     const alive = this.members.filter(({ view }) => view.pid !== undefined);
     for (const member of this.members) member.send('end');
-    await stopped(alive, limits.killWaitMaxMs);
+    await stopped(alive, (member) => member.until(isStopped, limits.killWaitMaxMs));
     return alive.length;
   }
 }
@@ -141,8 +141,13 @@ async function settled(members: readonly SupervisedProcess[], waitMs: number): P
   return calm.every(Boolean);
 }
 
+const isStopped = ({ state }: SupervisedProcessStatus): boolean => state === 'stopped';
+
 /** Waits until each process has stopped, and all of its output has arrived. */
-async function stopped(members: readonly SupervisedProcess[], waitMs: number): Promise<void> {
-  await Promise.all(members.map((member) => member.until(({ state }) => state === 'stopped', waitMs)));
+async function stopped(
+  members: readonly SupervisedProcess[],
+  waitForStop: (member: SupervisedProcess) => Promise<unknown>,
+): Promise<void> {
+  await Promise.all(members.map(waitForStop));
   await Promise.all(members.map(({ quiet }) => quiet));
 }

@@ -90,6 +90,12 @@ export class SupervisedProcess {
     });
   }
 
+  /** Like `until`, for as long as the process may drain, which it reports only once it has begun to. */
+  async untilDrained(holds: (view: SupervisedProcessStatus) => boolean): Promise<boolean> {
+    if (await this.until(holds, limits.drainMaxMs + limits.killWaitMaxMs)) return true;
+    return this.until(holds, this.#core.drainMaxMs - limits.drainMaxMs);
+  }
+
   #handle(event: SupervisorEvent): void {
     this.#step(event);
     for (const check of [...this.#watchers]) check();
@@ -234,12 +240,16 @@ function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
 }
 
 function statusIn(message: unknown): ProcessStatusReport | undefined {
-  const { type, state, incarnation, listed } = Object(message) as Readonly<Record<string, unknown>>;
+  const { type, state, incarnation, listed, drainWaitMaxMs } = Object(message) as Readonly<
+    Record<string, unknown>
+  >;
   const known = selfReportedProcessStates.find((each) => each === state);
   if (type !== 'state' || known === undefined) return undefined;
   return {
     state: known,
     incarnation: typeof incarnation === 'string' ? incarnation : undefined,
     listed: typeof listed === 'boolean' ? listed : undefined,
+    drainWaitMaxMs:
+      typeof drainWaitMaxMs === 'number' ? Math.min(drainWaitMaxMs, limits.actionMaxMs) : undefined,
   };
 }

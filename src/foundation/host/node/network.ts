@@ -1,5 +1,6 @@
 import { createServer, type Server, Socket } from 'node:net';
 import { isInProcessHost } from '../../local-sockets/index.ts';
+import { unmappedAddress } from '../../std/index.ts';
 import { clusterTls, dial, TlsAcceptor } from '../../tls/index.ts';
 import type { Clock } from '../clock.ts';
 import type { Disturbance, Faults } from '../faults.ts';
@@ -55,12 +56,13 @@ export class NodeNetwork implements Network {
         else secure?.destroy();
       });
     });
-    server.listen({ host: address.host, port: address.port });
+    // Without a host, Node listens on `::`, or on 0.0.0.0 if the machine has no IPv6.
+    server.listen({ host: address.host === '::' ? undefined : address.host, port: address.port });
   }
 
   /** Bytes already read from the socket can be put back with `unshift` before this call. */
   adopt(socket: Socket, accept: Accept): void {
-    const remote = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
+    const remote = { host: unmappedAddress(socket.remoteAddress ?? ''), port: socket.remotePort ?? 0 };
     const connection = this.#connection(socket, remote, true);
     connection.attach(accept(connection));
   }

@@ -1,6 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { identityOf } from '../../topology/index.ts';
-import { deploymentDefaults } from '../limits.ts';
 import type { Deployment, DeploymentWorkload } from '../plan.ts';
 import { generatedFileHeader, yamlText } from '../yaml.ts';
 import type { ComposeBuildConfig } from './container.ts';
@@ -83,7 +82,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
     image,
     pull_policy: 'never',
     ...unprivilegedContainerSettings(),
-    stop_grace_period: `${deploymentDefaults.stopGraceS}s`,
+    stop_grace_period: `${Math.max(...workloads.map(({ stopGraceS }) => stopGraceS))}s`,
     healthcheck: check('/ready'),
   };
   const { HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR } = workloads[0]?.env ?? {};

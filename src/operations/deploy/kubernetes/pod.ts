@@ -54,7 +54,7 @@ export function podTemplate(workload: DeploymentWorkload, options: PodOptions): 
       // Kubernetes would add variables such as KVS_PORT for each Service, which the application may use for
       // something else.
       enableServiceLinks: false,
-      terminationGracePeriodSeconds: deploymentDefaults.stopGraceS,
+      terminationGracePeriodSeconds: workload.stopGraceS,
       securityContext: {
         runAsNonRoot: true,
         runAsUser: containerUserId,

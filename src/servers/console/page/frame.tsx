@@ -106,7 +106,7 @@ const troubles: Partial<Record<ConsoleConnectionStatus, string>> = {
   lost: 'The console is not responding. The data is stale until it reconnects.',
   alone: 'holdfast up has stopped or is not responding (in a deployment: the registry). The data is stale.',
   full: 'Too many pages of this console are open. Close one, and this page reconnects.',
-  refused: 'The token is no longer valid: open the address that npx holdfast console prints.',
+  refused: 'The token is no longer valid: open the address that the command holdfast console prints.',
 };
 
 /** Shows the outcome of an action beside the timeline, where its event appears at the same time. */

@@ -24,6 +24,19 @@ export function gatewayTlsFilesFromEnv(
   throw new HoldfastError('invalid_argument', 'Set both GATEWAY_TLS_CERT and GATEWAY_TLS_KEY, or neither.');
 }
 
+/** Returns how long a client's connection may be idle between requests. Throws `invalid_argument`. */
+export function gatewayIdleTimeoutMsFromEnv(variables: EnvironmentVariables): number {
+  const text = variables.GATEWAY_IDLE_TIMEOUT_MS?.trim() ?? '';
+  if (text === '') return gatewayConfigDefaults.idleTimeoutMs;
+
+  const { idleTimeoutMsMin: min, idleTimeoutMsMax: max } = limits;
+  const value = Number(text);
+  if (/^\d+$/.test(text) && value >= min && value <= max) return value;
+
+  const problem = `GATEWAY_IDLE_TIMEOUT_MS must be a whole number of milliseconds from ${min} to ${max}`;
+  throw new HoldfastError('invalid_argument', `${problem}, not ${JSON.stringify(text.slice(0, 80))}.`);
+}
+
 /** Throws `invalid_argument` with everything that is wrong. */
 export function gatewayDefaultsFromEnv(variables: EnvironmentVariables): GatewayDefaults {
   const problems: string[] = [];

@@ -16,10 +16,14 @@ export const gatewayConfigDefaults = {
   rateLimit: { perS: 1_000, burst: 2_000, by: 'user' },
   audience: 'gateway',
   bodyBytesMax: 16 * 1024 * 1024,
+  /** The idle timeout between requests, which is longer than that of most clients and load balancers. */
+  idleTimeoutMs: 65_000,
 } as const;
 
 export const limits = {
   timeoutMsMax: 3_600_000,
+  idleTimeoutMsMin: 1_000,
+  idleTimeoutMsMax: 86_400_000,
   /** The debounce delay after a change event, because editors write in several steps. */
   settleMs: 50,
   /** An invalid file is read again after this delay, because it may have been half written. */

@@ -3,6 +3,7 @@ import { type ConfigFileState, type ConfigWatchOptions, WatchedGatewayConfigFile
 import {
   type EnvironmentVariables,
   gatewayDefaultsFromEnv,
+  gatewayIdleTimeoutMsFromEnv,
   gatewayTlsFilesFromEnv,
 } from './environment.ts';
 import { parseGatewayConfig } from './parse.ts';
@@ -19,6 +20,8 @@ export interface GatewayConfigSource {
   readonly rules: GatewayRules;
   /** The files with which the gateway terminates TLS. */
   readonly tls?: ReturnType<typeof gatewayTlsFilesFromEnv>;
+  /** How long a client's connection may be idle between requests. */
+  readonly idleTimeoutMs: number;
   /** Watches the file, and reports new rules or why the old ones stay active. */
   watch(watch: ConfigWatchOptions<GatewayRules>): void;
   /** The state of the config file, if there is one. */
@@ -32,7 +35,13 @@ export function fixedConfigSource(
   variables: EnvironmentVariables = {},
 ): GatewayConfigSource {
   const rules = resolveGatewayRules(config, gatewayDefaultsFromEnv(variables));
-  return { rules, tls: gatewayTlsFilesFromEnv(variables), watch: () => {}, close: () => {} };
+  return {
+    rules,
+    tls: gatewayTlsFilesFromEnv(variables),
+    idleTimeoutMs: gatewayIdleTimeoutMsFromEnv(variables),
+    watch: () => {},
+    close: () => {},
+  };
 }
 
 /** Rejects with `invalid_argument` when something in the environment cannot be used. */
@@ -46,6 +55,7 @@ export async function openGatewayConfigSource(
     return {
       rules: resolveGatewayRules(file.config, given),
       tls: gatewayTlsFilesFromEnv(variables),
+      idleTimeoutMs: gatewayIdleTimeoutMsFromEnv(variables),
       watch: (watch) =>
         file.watch({ ...watch, changed: (config) => watch.changed(resolveGatewayRules(config, given)) }),
       get file() {

@@ -1,7 +1,13 @@
 // The thread of the gateway's transaction coordinator.
 
 import { parentPort, workerData } from 'node:worker_threads';
-import { announcedHost, parseEnvironment, startService } from '../../../application/service/index.ts';
+import {
+  announcedHost,
+  httpBaseUrlOf,
+  parseEnvironment,
+  reachableHostOf,
+  startService,
+} from '../../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
 import { describeError, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { enableTypeScript } from '../../../foundation/typescript/index.ts';
@@ -34,7 +40,7 @@ try {
     await service.log.flush();
     process.exit(0);
   });
-  report({ address: service.address });
+  report({ address: httpBaseUrlOf(reachableHostOf(service.host), service.port) });
   isReported = true;
 } catch (error) {
   // A database that cannot be opened gives `failed_precondition`, and may become available later.

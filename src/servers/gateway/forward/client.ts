@@ -19,6 +19,8 @@ import type { UpgradeTunnel } from './tunnel.ts';
 export interface ClientConnectionListener {
   /** A part of the response has been sent to the client. */
   readonly hasBegun: boolean;
+  /** The response has begun, and is an event stream. */
+  readonly isEventStream: boolean;
   /** Takes a part of the request body. Returns false for backpressure. */
   takeBody(bytes: Buffer): boolean;
   clientDrained(): void;
@@ -28,6 +30,8 @@ export interface ClientConnectionListener {
 /** The owner of the client connections. */
 export interface ClientConnectionOwner {
   readonly isDraining: boolean;
+  /** The idle timeout between requests. */
+  readonly idleSecondsMax: number;
   /** Handles a request whose head is complete. It must call `respond`, `forward` or `toApp`. */
   handle(client: ClientConnection): void;
   /** Returns the gateway's error response for a request that cannot be parsed. */
@@ -86,6 +90,11 @@ export class ClientConnection {
 
   get isBusy(): boolean {
     return this.#isBusy;
+  }
+
+  /** Whether the connection carries an event stream or a tunnel, which may never end. */
+  get isStreaming(): boolean {
+    return this.tunnel !== undefined || this.#forwarding?.isEventStream === true;
   }
 
   /** Starts with the first bytes, which the listener has already read. */
@@ -206,7 +215,7 @@ export class ClientConnection {
       if (pace.isSlow && this.#isWaitingForClient()) this.destroy();
     } else if (pace.isHeadLate) {
       this.#refuse({ status: 408, message: 'The request did not arrive in time.' });
-    } else if (pace.isIdle && !isSendingHead) {
+    } else if (pace.isIdleFor(this.#owner.idleSecondsMax) && !isSendingHead) {
       this.close();
     }
   }

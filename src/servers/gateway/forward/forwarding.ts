@@ -97,6 +97,7 @@ export class RequestForwarder
   #held: ForwardedAttempt | undefined;
   /** A part of the response has been sent to the client. */
   hasBegun = false;
+  isEventStream = false;
   #isOver = false;
 
   constructor(
@@ -256,6 +257,7 @@ export class RequestForwarder
   }
 
   eventsBegin(): void {
+    this.isEventStream = true;
     this.#observer.eventsBegin();
   }
 

@@ -37,8 +37,8 @@ export class SlowClientDetector {
     return this.#slowSeconds > limits.slowSecondsMax;
   }
 
-  /** Whether the client has been idle for too long between requests. */
-  get isIdle(): boolean {
-    return this.#slowSeconds > limits.idleSecondsMax;
+  /** Whether the client has been idle for more than `seconds` between requests. */
+  isIdleFor(seconds: number): boolean {
+    return this.#slowSeconds > seconds;
   }
 }

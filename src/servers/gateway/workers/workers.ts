@@ -44,6 +44,7 @@ export class GatewayWorkerPool {
       close: async (quietMs, noneComes) => {
         await Promise.all([front.close(quietMs, noneComes), this.#drain()]);
       },
+      destroyStreams: () => front.destroyStreams(),
       destroy: () => {
         front.destroy();
         this.destroy();

@@ -1,0 +1,10 @@
+/**
+ * Messages name commands like this. As it stands, it would be refused in a project of pnpm, and would fetch
+ * an unrelated package where Holdfast is not installed.
+ */
+export const installedCommand = 'npx holdfast';
+
+/** Words the commands in a message with `command`, the value of `HOLDFAST_STARTED_AS`. */
+export function withHoldfastCommand(text: string, command: string | undefined): string {
+  return command ? text.replaceAll(installedCommand, () => command) : text;
+}
