@@ -11,7 +11,7 @@ export const jobsMutants: readonly JobsMutant[] = [
     name: 'no-fencing',
     bug: 'a handle commits although its job is gone',
     file: 'worker/transactions.ts',
-    from: 'if (completedCount < ids.length) throw new LeaseLost();',
+    from: 'if (completedCount < done.length) throw new LeaseLost();',
     to: '',
     foundBy: /Exactly once|Each due time once/,
   },
@@ -62,7 +62,6 @@ const eager = (file: string, path: string, name: string): SourceTextReplacement[
 const besides = [
   ...eager('service.ts', './open.ts', 'opening'),
   ...eager('service.ts', '../service/index.ts', 'serving'),
-  ...eager('open.ts', './schedules.ts', 'scheduling'),
 ];
 
 export const loadMutatedJobsLibrary = (mutant: JobsMutant): JobsLibrary =>

@@ -11,20 +11,23 @@ export interface ScheduleDueTimes {
   after(atMs: number): number;
 }
 
+export const scheduleTextOf = ({ cron, timeZone = 'UTC', everyMs }: ScheduleTiming): string =>
+  everyMs === undefined ? `${cron} (${timeZone})` : `every ${everyMs} ms`;
+
 /** Throws `invalid_argument` for a schedule that is malformed, ambiguous or never due. */
-export function scheduleDueTimesOf(
-  name: string,
-  { cron = '', timeZone = 'UTC', everyMs }: ScheduleTiming,
-  nowMs: number,
-): ScheduleDueTimes {
+export function scheduleDueTimesOf(name: string, timing: ScheduleTiming, nowMs: number): ScheduleDueTimes {
+  const { cron = '', timeZone = 'UTC', everyMs } = timing;
+  const text = scheduleTextOf(timing);
+
   if (everyMs !== undefined) {
     const after = (atMs: number): number => (Math.floor(atMs / everyMs) + 1) * everyMs;
-    return { text: `every ${everyMs} ms`, after };
+    return { text, after };
   }
 
   try {
-    // Croner would read a text with a colon as the date of a single run.
-    if (cron.includes(':')) throw new Error('It must have five or six fields.');
+    // Croner would read a text with a colon as the date of a single run, and its message offers seven fields.
+    const hasFields = cron.trim().startsWith('@') || [5, 6].includes(cron.trim().split(/\s+/).length);
+    if (cron.includes(':') || !hasFields) throw new Error('It must have five or six fields.');
     refuseAmbiguousSchedule(cron, timeZone);
 
     const parsed = new Cron(cron, {
@@ -36,9 +39,10 @@ export function scheduleDueTimesOf(
     const after = (atMs: number): number => parsed.nextRun(new Date(atMs))?.getTime() ?? Infinity;
     if (after(nowMs) === Infinity) throw new Error('It is never due.');
 
-    return { text: `${cron} (${timeZone})`, after };
+    return { text, after };
   } catch (error) {
-    return refuse(`The schedule ${name} cannot use "${cron}" in ${timeZone}: ${describeError(error)}`);
+    const reason = describeError(error).replace('CronPattern: ', '');
+    return refuse(`The schedule ${name} cannot use "${cron}" in ${timeZone}: ${reason}`);
   }
 }
 

@@ -1,14 +1,18 @@
 import { describeFieldProblems, validateJson } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import { isStorableKey } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import type { JobEnqueuer } from './enqueue.ts';
 import { refuse } from './errors.ts';
+import { findClockWait, resumeKeyedSchedules } from './keyed-schedules/clock-waits.ts';
+import type { ScheduleTimings } from './keyed-schedules/timings.ts';
 import { limits } from './limits.ts';
 import type { ResolvedQueueConfig } from './options.ts';
+import { removeJobs } from './removal.ts';
 import type { ScheduleRunner } from './schedules.ts';
 import type { JobRow } from './schema.ts';
-import { findJob, listJobs, queueStatus } from './status.ts';
-import type { JobStore } from './store.ts';
+import { countKeyedSchedules, findJob, findKeyedSchedule, listJobs, queueStatus } from './status.ts';
+import type { JobStore, RunSql } from './store.ts';
 import { type JobsStatus, jobsPath, type QueueStatus } from './wire.ts';
 import { restoreDeduplicationKeys } from './worker/outcomes.ts';
 
@@ -16,7 +20,8 @@ interface Parts {
   readonly plans: readonly ResolvedQueueConfig[];
   readonly store: JobStore;
   readonly enqueuer: JobEnqueuer;
-  readonly schedules: ScheduleRunner | undefined;
+  readonly schedules: ScheduleRunner;
+  readonly timings: ScheduleTimings;
   readonly context: ServiceContext;
   poll(): void;
 }
@@ -46,6 +51,7 @@ export function jobEndpoints(parts: Parts): Endpoint[] {
     internal('GET', '', () => status(parts)),
     internal('POST', '/list', (body) => listJobs(store, queueIn(parts, body), nowMsOf(parts))),
     internal('POST', '/show', (body) => show(parts, body)),
+    internal('POST', '/schedule', (body) => showSchedule(parts, body)),
     internal('POST', '/poll', async () => {
       parts.poll();
       return {};
@@ -62,7 +68,9 @@ const nowMsOf = ({ context }: Parts): number => Math.floor(context.host.clock.wa
 async function status(parts: Parts): Promise<JobsStatus> {
   const { store, plans } = parts;
   const nowMs = nowMsOf(parts);
-  const queues = (await queueStatus(store, plans, nowMs)).map((queue) => withClockWait(parts, queue));
+  // Schedules are read first, so that a due time which fires in between is seen in one of the two.
+  const counted = await queueStatus(store, plans, nowMs, await countKeyedSchedules(store));
+  const queues = await Promise.all(counted.map((queue) => withClockWait(parts, queue)));
 
   const lists = queues
     .filter(({ dead }) => dead > 0)
@@ -72,11 +80,29 @@ async function status(parts: Parts): Promise<JobsStatus> {
   return { queues, deadLetters: deadLetters.slice(0, limits.listLengthMax) };
 }
 
-function withClockWait({ schedules }: Parts, queue: QueueStatus): QueueStatus {
-  const { name, schedule = null, nextMs: next = null } = queue;
-  return schedules?.isWaitingForClock(name, { schedule, next })
-    ? { ...queue, isWaitingForClock: true }
-    : queue;
+async function withClockWait(
+  { store, schedules, timings }: Parts,
+  queue: QueueStatus,
+): Promise<QueueStatus> {
+  const { name, schedule = null, nextMs: next = null, keyedSchedules } = queue;
+  const isWaiting = keyedSchedules
+    ? (await findClockWait(store, timings, name)) !== undefined
+    : schedules.isWaitingForClock(name, { schedule, next });
+  return isWaiting ? { ...queue, isWaitingForClock: true } : queue;
+}
+
+async function showSchedule(parts: Parts, body: Body): Promise<object> {
+  const { key } = body;
+  if (!isStorableKey(key))
+    return refuse('The body needs the key of a schedule, as in {"name":"...","key":"..."}.');
+
+  const name = queueIn(parts, body);
+  const schedule = await findKeyedSchedule(parts.store, name, key);
+  if (schedule !== undefined) return schedule;
+  throw new HoldfastError(
+    'not_found',
+    `${parts.context.name} has no schedule of ${name} with the key ${key}.`,
+  );
 }
 
 async function show(parts: Parts, body: Body): Promise<object> {
@@ -88,20 +114,28 @@ async function show(parts: Parts, body: Body): Promise<object> {
 
 /** Retrying resets a dead letter's attempts, and makes a delayed job due at once. */
 const retry = (parts: Parts, body: Body): Promise<object> =>
-  change(parts, body, {
-    statement: `UPDATE holdfast_jobs SET state = 'ready', due = :nowMs, interruptions = 0,
-      attempts = CASE WHEN state = 'dead' THEN 0 ELSE attempts END`,
-    condition: "AND state IN ('dead', 'delayed')",
+  change(parts, body, "AND state IN ('dead', 'delayed')", async (query, chosen, values) => {
+    const jobs = await query<JobRow>(
+      `UPDATE holdfast_jobs SET state = 'ready', due = :nowMs, interruptions = 0,
+        attempts = CASE WHEN state = 'dead' THEN 0 ELSE attempts END WHERE ${chosen} RETURNING id, key`,
+      values,
+    );
+    await restoreDeduplicationKeys(parts.store, query, jobs);
+    return jobs.length;
   });
 
 const cancel = (parts: Parts, body: Body): Promise<object> =>
-  change(parts, body, { statement: 'DELETE FROM holdfast_jobs', condition: '' });
+  change(parts, body, '', async (query, chosen, values) => {
+    const jobs = await query<JobRow>(`SELECT id, name FROM holdfast_jobs WHERE ${chosen}`, values);
+    return removeJobs(parts.store, query, jobs, { state: 'cancelled' });
+  });
 
 /** Changes the job with the body's id. The id `all` selects the dead letters, of the queue `name` if set. */
 async function change(
   parts: Parts,
   body: Body,
-  how: { statement: string; condition: string },
+  condition: string,
+  apply: (query: RunSql, chosen: string, values: Body) => Promise<number>,
 ): Promise<object> {
   const { store } = parts;
   const id = textIn(body, 'id');
@@ -111,15 +145,10 @@ async function change(
   const inQueue = name === undefined ? '' : 'AND name = :name';
   const dead = `SELECT ${store.rowLocation} FROM holdfast_jobs WHERE service = :service AND state = 'dead'
     ${inQueue} LIMIT ${10 * limits.batchMax} ${store.skipLocked}`;
-  const chosen =
-    id === 'all' ? store.atRowLocations(dead) : `id = :id AND service = :service ${how.condition}`;
+  const chosen = id === 'all' ? store.atRowLocations(dead) : `id = :id AND service = :service ${condition}`;
 
-  const changed = await store.transaction(async (query) => {
-    const jobs = await query<JobRow>(`${how.statement} WHERE ${chosen} RETURNING id, key`, values);
-    await restoreDeduplicationKeys(store, query, jobs);
-    return jobs;
-  });
-  if (changed.length > 0 || id === 'all') return { count: changed.length };
+  const count = await store.transaction((query) => apply(query, chosen, values));
+  if (count > 0 || id === 'all') return { count };
 
   // This throws `not_found` if the job does not exist.
   await show(parts, body);
@@ -147,13 +176,17 @@ async function run(parts: Parts, body: Body): Promise<object> {
 }
 
 async function resume(parts: Parts, body: Body): Promise<object> {
-  const { plans, schedules, context } = parts;
+  const { plans, store, schedules, timings, context } = parts;
   const name = queueIn(parts, body);
-  const isSchedule = plans.some((plan) => plan.name === name && plan.timing !== undefined);
-  if (!isSchedule || schedules === undefined)
-    throw new HoldfastError('not_found', `${context.name} has no schedule ${name}.`);
+  const plan = plans.find((each) => each.name === name);
+  if (plan?.timing !== undefined) return { nextMs: await schedules.resume(name) };
 
-  return { nextMs: await schedules.resume(name) };
+  const hasKeyedSchedules = plan !== undefined && (await countKeyedSchedules(store)).has(name);
+  if (!hasKeyedSchedules) throw new HoldfastError('not_found', `${context.name} has no schedule ${name}.`);
+
+  if ((await findClockWait(store, timings, name)) === undefined)
+    throw new HoldfastError('failed_precondition', `No schedule of ${name} is waiting for the clock.`);
+  return { nextMs: await resumeKeyedSchedules(store, timings, name) };
 }
 
 function textIn(body: Body, field: string): string {

@@ -1,9 +1,15 @@
 /** Checks the arguments of `enqueue`, and turns them into the columns of a job's row. */
 
 import { describeFieldProblems, type EncodedPayload } from '../../foundation/schema/index.ts';
-import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  epochMillisecondsOf,
+  type KnownOptions,
+  millisecondsOf,
+} from '../../foundation/std/index.ts';
 import { currentTraceparent } from '../../network/calls/serving/index.ts';
 import type { EnqueueOptions } from '../../storage/database/index.ts';
+import { storedKeyOf } from '../background/index.ts';
 import { jobApiMisuseError } from './errors.ts';
 import type { EnqueueSettings, NewJob } from './insert.ts';
 import type { JobType } from './job.ts';
@@ -21,13 +27,15 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
   checkOptions('enqueue', options, enqueueOptions, 'internal');
   const { delayMs, dueAtMs, priority = 0, key, replace } = options;
 
-  const given = dueAtMs ?? delayMs ?? 0;
-  const dueMs = dueAtMs ?? wallMs + given;
+  const atMs = dueAtMs === undefined ? undefined : epochMillisecondsOf(dueAtMs);
+  const given = atMs ?? millisecondsOf(`delayMs of ${name}`, delayMs ?? 0, 'internal');
+  const dueMs = atMs ?? (Number.isFinite(given) ? wallMs + given : Number.NaN);
   const isInvalidTime = !Number.isFinite(given) || Number.isNaN(new Date(dueMs).getTime());
   const hasBothTimes = dueAtMs !== undefined && delayMs !== undefined;
   if (isInvalidTime || hasBothTimes)
     throw jobApiMisuseError(
-      `${name} needs either delayMs or dueAtMs, as a number of milliseconds, not ${given}.`,
+      `${name} needs either delayMs or dueAtMs, as a number of milliseconds, not ${given}. ` +
+        'delayMs also takes a Temporal.Duration, and dueAtMs a Date or a Temporal.Instant.',
     );
 
   const isValidPriority = Number.isInteger(priority) && Math.abs(priority) <= limits.priorityMax;
@@ -48,7 +56,7 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
     trace: currentTraceparent() ?? null,
     state: isDelayed ? 'delayed' : 'ready',
     due: isDelayed ? Math.ceil(dueMs) : created,
-    key: key === undefined ? null : validateJobKey(`The key of ${name}`, key),
+    key: key === undefined ? null : storedKeyOf(`The key of ${name}`, key),
   };
 }
 
@@ -67,15 +75,6 @@ export function jobPayloadColumnsOf(
       `The payload of ${name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
     );
 
-  const grp = group ? validateJobKey(`The group of ${name}`, group(encoded.value as never)) : '';
+  const grp = group ? storedKeyOf(`The group of ${name}`, group(encoded.value as never)) : '';
   return { payload, grp };
-}
-
-/** Returns a key or a group as the text to store. Throws if the database could not store it. */
-export function validateJobKey(what: string, value: unknown): string {
-  const text = Number.isFinite(value) ? String(value) : value;
-  const isStorable = typeof text === 'string' && text.isWellFormed() && !text.includes('\0');
-  if (isStorable && text.length <= limits.keyLengthMax) return text;
-
-  throw jobApiMisuseError(`${what} must be a number or a text of up to ${limits.keyLengthMax} characters.`);
 }

@@ -1,8 +1,8 @@
 import type { Host } from '../../foundation/host/index.ts';
-import { encodePayload, type Schema } from '../../foundation/schema/index.ts';
-import type { EnqueueOptions, JobTable } from '../../storage/database/index.ts';
-import { RowBatcher } from '../background/index.ts';
-import { enqueueSettingsOf, jobPayloadColumnsOf, validateJobKey } from './enqueue-arguments.ts';
+import { type EncodedPayload, encodePayload, type Schema } from '../../foundation/schema/index.ts';
+import type { EnqueueOptions, JobCallTransaction } from '../../storage/database/index.ts';
+import { RowBatcher, storedKeyOf } from '../background/index.ts';
+import { enqueueSettingsOf, jobPayloadColumnsOf } from './enqueue-arguments.ts';
 import { jobApiMisuseError } from './errors.ts';
 import {
   type EnqueueSettings,
@@ -13,31 +13,22 @@ import {
 } from './insert.ts';
 import { type JobType, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
-import type { JobRow } from './schema.ts';
+import { cancelJobs } from './removal.ts';
 import type { JobStore, RunSql } from './store.ts';
 
-type Within = Parameters<JobTable['cancel']>[2];
-
 /** Implements `enqueue`, `enqueueAll` and `cancelJob`. */
-export class JobEnqueuer implements JobTable {
+export class JobEnqueuer {
   /** Called after jobs have committed. */
   onCommit: (name: string, dueMs: number) => void = () => {};
   readonly #store: JobStore;
-  readonly #types: ReadonlyMap<string, JobType>;
   readonly #host: Pick<Host, 'clock' | 'random'>;
   readonly #inputSchemas: readonly Schema[];
   readonly #batcher: RowBatcher<{ readonly id: string; readonly jobs: readonly NewJob[] }>;
   /** The time part of the latest id. It only grows, so this instance's ids sort in order of creation. */
   #lastStamp = 0;
 
-  constructor(
-    store: JobStore,
-    types: readonly JobType[],
-    host: Pick<Host, 'clock' | 'random'>,
-    inputSchemas: readonly Schema[] = [],
-  ) {
+  constructor(store: JobStore, host: Pick<Host, 'clock' | 'random'>, inputSchemas: readonly Schema[] = []) {
     this.#store = store;
-    this.#types = new Map(types.map((type) => [type.name, type]));
     this.#host = host;
     this.#inputSchemas = inputSchemas;
     this.#batcher = new RowBatcher(host.clock, (calls) =>
@@ -46,12 +37,13 @@ export class JobEnqueuer implements JobTable {
   }
 
   async add(
-    { name }: { readonly name: string },
+    job: { readonly name: string },
     payloads: readonly unknown[],
     options: EnqueueOptions = {},
-    within?: Within,
+    within?: JobCallTransaction,
   ): Promise<string[]> {
-    const type = this.#typeOf(name);
+    const type = this.#store.typeOf(job);
+    const { name } = type;
     if (!Array.isArray(payloads))
       throw jobApiMisuseError(`enqueueAll needs a list of payloads of ${name}.`);
 
@@ -62,9 +54,8 @@ export class JobEnqueuer implements JobTable {
     const jobs: NewJob[] = [];
     const suffix = this.#idSuffix();
     for (const given of payloads) {
-      const encoded = await encodePayload(type.payload, given, this.#inputSchemas);
-      const { payload, grp } = jobPayloadColumnsOf(type, encoded);
-      jobs.push({ id: this.#idStamp(settings) + suffix, grp, payload, settings });
+      const { payload, grp } = jobPayloadColumnsOf(type, await this.encode(type, given));
+      jobs.push({ id: this.#idStamp(settings.created) + suffix, grp, payload, settings });
     }
 
     const [first] = jobs;
@@ -72,7 +63,7 @@ export class JobEnqueuer implements JobTable {
 
     let ids = jobs.map(({ id }) => id);
     if (settings.key !== null) {
-      ids = await this.#inTransaction(within, (query) => this.#upsert(query, first, options));
+      ids = await this.#store.write(within, (query) => this.#upsert(query, first, options));
     } else if (within !== undefined) {
       await this.#insert(jobs, this.#store.within(within.tx));
     } else if (jobs.length <= limits.sharedCommitMax) {
@@ -87,31 +78,36 @@ export class JobEnqueuer implements JobTable {
     return ids;
   }
 
-  async cancel({ name }: { readonly name: string }, key: string, within?: Within): Promise<boolean> {
-    const job = {
-      name: storedJobNameOf(this.#typeOf(name)),
-      key: validateJobKey(`The key of ${name}`, key),
+  async cancel(job: { readonly name: string }, key: string, within?: JobCallTransaction): Promise<boolean> {
+    const keyed = {
+      name: storedJobNameOf(this.#store.typeOf(job)),
+      key: storedKeyOf(`The key of ${job.name}`, key),
     };
-    return this.#inTransaction(within, (query) => this.#cancel(query, job));
+    return this.#store.write(within, (query) => this.#cancel(query, keyed));
   }
 
-  /** Enqueues one job for each of a schedule's due times. */
+  /** Enqueues one job for each of a declared schedule's due times. */
   async addRuns(query: RunSql, name: string, dueTimes: readonly number[]): Promise<string[]> {
     const settings = enqueueSettingsOf(name, {}, this.#host.clock.wallMs());
-    const suffix = this.#idSuffix();
-    const jobs = dueTimes.map((due) => ({
-      id: this.#idStamp(settings) + suffix,
-      grp: '',
-      payload: `${due}`,
-      settings,
-    }));
+    const ids = this.newIds(dueTimes.length, settings.created);
+    const jobs = ids.map((id, index) => ({ id, grp: '', payload: `${dueTimes[index]}`, settings }));
 
     await this.#insert(jobs, query);
-    return jobs.map(({ id }) => id);
+    return ids;
   }
 
-  #idStamp({ created }: EnqueueSettings): string {
-    this.#lastStamp = Math.max(this.#lastStamp + 1, created * 1_024);
+  encode(type: JobType, payload: unknown): Promise<EncodedPayload> {
+    return encodePayload(type.payload, payload, this.#inputSchemas);
+  }
+
+  /** Returns ids for jobs, in ascending order. */
+  newIds(count: number, createdMs: number): string[] {
+    const suffix = this.#idSuffix();
+    return Array.from({ length: count }, () => this.#idStamp(createdMs) + suffix);
+  }
+
+  #idStamp(createdMs: number): string {
+    this.#lastStamp = Math.max(this.#lastStamp + 1, createdMs * 1_024);
 
     // The time is split into two small integers, which are much quicker to format than one large one.
     const high = Math.floor(this.#lastStamp / 2 ** 28);
@@ -121,17 +117,6 @@ export class JobEnqueuer implements JobTable {
 
   #idSuffix(): string {
     return hex(this.#host.random.u32(), 8) + hex(this.#host.random.u32(), 8);
-  }
-
-  #typeOf(name: string): JobType {
-    const type = this.#types.get(name);
-    if (type === undefined)
-      throw jobApiMisuseError(`The service has no job ${name}: list it in its "jobs".`);
-    return type;
-  }
-
-  #inTransaction<T>(within: Within, work: (query: RunSql) => Promise<T>): Promise<T> {
-    return within === undefined ? this.#store.transaction(work) : work(this.#store.within(within.tx));
   }
 
   /** Stores all of the jobs or none. Without `query`, it commits them in its own transaction. */
@@ -160,21 +145,8 @@ export class JobEnqueuer implements JobTable {
     return rows.map(({ id }) => id);
   }
 
-  /**
-   * Marks all jobs with the key as cancelled, then deletes those that are not running. The update locks the
-   * rows, so their state cannot change in between.
-   */
-  async #cancel(query: RunSql, job: Pick<EnqueueSettings, 'name' | 'key'>): Promise<boolean> {
-    const found = await query<Pick<JobRow, 'id' | 'state'>>(
-      `UPDATE holdfast_jobs SET cancelled = 1
-        WHERE service = :service AND name = :name AND key = :key AND state <> 'dead' RETURNING id, state`,
-      job,
-    );
-
-    const ids = found.filter(({ state }) => state !== 'running').map(({ id }) => id);
-    if (ids.length > 0)
-      await query(`DELETE FROM holdfast_jobs WHERE id ${this.#store.inList('ids')}`, { ids });
-    return ids.length > 0;
+  #cancel(query: RunSql, job: Pick<EnqueueSettings, 'name' | 'key'>): Promise<boolean> {
+    return cancelJobs(this.#store, query, 'key', job);
   }
 }
 

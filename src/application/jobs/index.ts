@@ -10,7 +10,13 @@
  * });
  * ```
  */
-export type { EnqueueOptions } from '../../storage/database/index.ts';
+export type {
+  EnqueueOptions,
+  FoundJob,
+  FoundSchedule,
+  JobState,
+  ScheduleOptions,
+} from '../../storage/database/index.ts';
 export { defineJob, type Job, type JobType, type ScheduledRun } from './job.ts';
 export {
   type AnyJobOptions,
@@ -22,4 +28,4 @@ export {
 } from './options.ts';
 export { jobTableMigrations } from './schema.ts';
 export { enableEnqueuing, openJobs, withJobs } from './service.ts';
-export { type JobDetails, type JobsStatus, jobsPath } from './wire.ts';
+export { type JobDetails, type JobsStatus, jobsPath, type KeyedScheduleDetails } from './wire.ts';

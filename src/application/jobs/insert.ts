@@ -13,14 +13,17 @@ export type NewJob = Pick<JobRow, (typeof ownColumns)[number]> & { readonly sett
 
 type ColumnValues = (string | number | null)[];
 
-/** Splits jobs into batches that each fit in one INSERT. */
-export function splitIntoInsertBatches(jobs: readonly NewJob[]): NewJob[][] {
-  const batches: NewJob[][] = [];
+/** Splits rows into batches that each fit in one INSERT. */
+export function splitIntoInsertBatches<Row extends Pick<JobRow, 'payload'>>(
+  jobs: readonly Row[],
+  lengthOf: (row: Row) => number = ({ payload }) => payload.length,
+): Row[][] {
+  const batches: Row[][] = [];
   let start = 0;
   let payloadLength = 0;
 
   for (let end = 1; end <= jobs.length; end++) {
-    payloadLength += (jobs[end - 1] as NewJob).payload.length;
+    payloadLength += lengthOf(jobs[end - 1] as Row);
     const hasRoom = end - start < limits.batchMax && payloadLength < limits.batchLengthMax;
     if (hasRoom && end < jobs.length) continue;
 

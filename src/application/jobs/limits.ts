@@ -1,7 +1,9 @@
 /** Bounds and defaults of jobs. */
 export const limits = {
+  /** For a payload and for a result, in characters of JSON. */
   payloadLengthMax: 256 * 1024,
-  keyLengthMax: 255,
+  /** A hundred years. */
+  keepMsMax: 36_525 * 24 * 3_600_000,
   priorityMax: 1_000_000,
   errorLengthMax: 1_000,
   /** The most rows in one statement. */
@@ -76,6 +78,16 @@ export const limits = {
   clockWarningIntervalMs: 600_000,
   /** The maximum number of runs of one schedule that may be waiting to start. */
   backlogMax: 100,
+  /** The least time between due times that an application may set without `allowSubMinute`. */
+  scheduleIntervalMsMin: 60_000,
+  cronLengthMax: 1_000,
+  /** An instance caches this many parsed expressions, and this many due times of each. */
+  parsedTimingsMax: 1_000,
+  recentDueTimesMax: 4,
+  /** A run that waits for an earlier one is tried again after this long, in case it was not woken. */
+  parkedMs: 10_000,
+  /** How often expired outcomes are deleted, and schedules are checked for a clock that went back. */
+  upkeepMs: 60_000,
 
   /** How often the jobs are counted for the metrics. */
   metricsMs: 5_000,

@@ -1,15 +1,22 @@
 import { isDeepStrictEqual } from 'node:util';
-import { alignedPeriodMs } from '../../foundation/host/index.ts';
+import { alignedPeriodMs, type Host } from '../../foundation/host/index.ts';
 import type { Schema } from '../../foundation/schema/index.ts';
+import type { AnyTables, Database } from '../../storage/database/index.ts';
 import { BackgroundPoller, drainWorkOnServiceDrain, IdleBackoff } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { jobEndpoints } from './endpoints.ts';
 import { JobEnqueuer } from './enqueue.ts';
+import { type JobType, storedJobNameOf } from './job.ts';
+import { jobTableOf } from './job-table.ts';
+import { KeyedScheduleFiring } from './keyed-schedules/firing.ts';
+import { KeyedScheduleWriter } from './keyed-schedules/writer.ts';
 import { limits } from './limits.ts';
 import { jobMetrics } from './metrics.ts';
 import { type AnyJobOptions, planQueues } from './options.ts';
+import { ScheduleRunner } from './schedules.ts';
 import { queueStatus } from './status.ts';
 import { JobStore } from './store.ts';
+import { jobUpkeepPoller } from './upkeep.ts';
 import { JobWorker } from './worker/worker.ts';
 
 export interface JobRuntime {
@@ -26,19 +33,20 @@ export async function openJobRuntime(
 ): Promise<JobRuntime> {
   const { database, host } = scope;
   const plans = planQueues(options);
-  const store = await JobStore.open(database, scope.name);
-
   const types = plans.flatMap(({ type }) => type ?? []);
-  const enqueuer = new JobEnqueuer(store, types, host, inputSchemas);
+  const store = await JobStore.open(database, { service: scope.name, types, clock: host.clock });
 
-  const schedules = plans.some(({ timing }) => timing !== undefined)
-    ? new (await import('./schedules.ts')).ScheduleRunner(plans, store, enqueuer, scope)
-    : undefined;
+  const enqueuer = new JobEnqueuer(store, host, inputSchemas);
+  const firing = new KeyedScheduleFiring(store, enqueuer, scope.log);
+  const scheduleWriter = new KeyedScheduleWriter(store, enqueuer, firing, host.clock);
+
+  const schedules = new ScheduleRunner(plans, store, enqueuer, scope);
   for (const { name } of plans) await store.addQueue(store.query, name);
-  await schedules?.adopt();
+  await schedules.adopt();
 
   const metrics = jobMetrics(scope);
-  const worker = new JobWorker(plans, { store, scope, metrics, schedules });
+  const worker = new JobWorker(plans, { store, scope, metrics, schedules, firing });
+  const upkeep = jobUpkeepPoller(scope, store, firing.timings, () => worker.scheduledNames);
 
   const countingBackoff = new IdleBackoff(host.clock, limits.metricsMs, limits.metricsIdleMs);
   const counting: BackgroundPoller = new BackgroundPoller(
@@ -62,11 +70,13 @@ export async function openJobRuntime(
     worker.added(name, dueMs);
     if (countingBackoff.noteWork()) counting.within(limits.metricsMs);
   };
-  database.useJobTable(enqueuer);
+  scheduleWriter.onCommit = (name, dueMs) => worker.scheduled(name, dueMs);
+  database.useJobTable(jobTableOf(store, enqueuer, scheduleWriter));
 
   const drain = drainWorkOnServiceDrain(scope, worker);
   const close = (): Promise<void> => {
     counting.close();
+    upkeep.close();
     return drain();
   };
 
@@ -76,13 +86,32 @@ export async function openJobRuntime(
       store,
       enqueuer,
       schedules,
+      timings: firing.timings,
       context: scope,
       poll: () => worker.poll(),
     }),
     start() {
       worker.start();
       counting.within(0);
+      upkeep.within(limits.metricsMs);
     },
     close,
   };
+}
+
+/** Gives a script the job methods of a service's database, without a worker. */
+export async function openJobTable(
+  database: Database<AnyTables>,
+  service: string,
+  types: readonly JobType[],
+  host: Pick<Host, 'clock' | 'random'>,
+): Promise<void> {
+  const store = await JobStore.open(database, { service, types, clock: host.clock });
+  for (const type of types) await store.addQueue(store.query, storedJobNameOf(type));
+
+  const enqueuer = new JobEnqueuer(store, host);
+  const firing = new KeyedScheduleFiring(store, enqueuer);
+  database.useJobTable(
+    jobTableOf(store, enqueuer, new KeyedScheduleWriter(store, enqueuer, firing, host.clock)),
+  );
 }

@@ -1,4 +1,4 @@
-import { isSchema } from '../../foundation/schema/index.ts';
+import { type HandedOver, type InputOf, isSchema, type Schema } from '../../foundation/schema/index.ts';
 import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import {
@@ -12,19 +12,19 @@ import { checkJobName, type Job, type JobType, type ScheduledRun, storedJobNameO
 import { limits } from './limits.ts';
 
 /** Either `handle` or `effect`, and how it is retried. */
-interface Work<Given, Context, Tables> {
+interface Work<Given, Context, Tables, Result = unknown, EffectContext = unknown> {
   /** Runs in a transaction that also removes the job, so its writes happen exactly once. */
   readonly handle?: (
     job: Given,
     context: Context & Abortable & { readonly tx: Transaction<Tables> },
-  ) => unknown;
+  ) => Result;
   /**
    * Lets several quick calls of `handle` run in one transaction, which saves commits. Each then sees the
    * settings, role and locks of those before it. The default is false on PostgreSQL, and true on SQLite.
    */
   readonly shareTransaction?: boolean | undefined;
   /** Runs outside a transaction, at least once. It is for calls to other systems. */
-  readonly effect?: (job: Given, context: Context & Abortable) => unknown;
+  readonly effect?: (job: Given, context: Context & Abortable & EffectContext) => Result;
   /** Failed attempts after which the job becomes a dead letter. The default is 25, about 13 hours. */
   readonly attemptsMax?: number | undefined;
   /** The pause before the second attempt, 1 s by default. It doubles up to `backoffMsMax`, 1 hour. */
@@ -34,7 +34,20 @@ interface Work<Given, Context, Tables> {
   readonly timeoutMs?: number | undefined;
 }
 
-export interface JobHandler<On, Context, Tables = AnyTables> extends Work<Job<On>, Context, Tables> {
+interface ProgressReporter {
+  /** Says how far the attempt has got, for `findJob`. The latest report is stored twice a second. */
+  reportProgress(done: number, total?: number): void;
+}
+
+/** What a handler returns: anything, unless its job type has a `result`. */
+type Returned<On> =
+  On extends JobType<string, Schema, infer Result> ? ResultOf<NonNullable<Result>> : unknown;
+type ResultOf<Result> = [Result] extends [never]
+  ? unknown
+  : HandedOver<InputOf<Result>> | Promise<HandedOver<InputOf<Result>>>;
+
+export interface JobHandler<On, Context, Tables = AnyTables>
+  extends Work<Job<On>, Context, Tables, Returned<On>, ProgressReporter> {
   readonly on: On;
   /** The maximum number of concurrent attempts across all instances. There is no limit by default. */
   readonly concurrency?: number | undefined;
@@ -183,9 +196,23 @@ function planJob(label: string, handler: JobHandler<JobType, never>): ResolvedQu
 }
 
 function planSchedule(name: string, schedule: Schedule<never>): ResolvedQueueConfig {
-  const { cron, timeZone, everyMs, catchUp = 'latest', overlap = 'wait', formerName = name } = schedule;
+  const { formerName = name } = schedule;
   checkJobName(formerName);
   const work = planWork(name, schedule, scheduleOptions);
+  const timing = checkedTimingOf(name, schedule);
+
+  return {
+    ...work,
+    name: formerName,
+    timing,
+    concurrency: timing.overlap === 'allow' ? undefined : 1,
+    instanceConcurrency: limits.instanceConcurrency,
+  };
+}
+
+/** Returns the timing with its defaults. The cron expression is not parsed. */
+export function checkedTimingOf(name: string, timing: ScheduleTiming): ScheduleTiming {
+  const { cron, timeZone, everyMs, catchUp = 'latest', overlap = 'wait' } = timing;
 
   const hasValidTiming =
     everyMs === undefined ? typeof cron === 'string' : (cron ?? timeZone) === undefined;
@@ -199,16 +226,10 @@ function planSchedule(name: string, schedule: Schedule<never>): ResolvedQueueCon
   if (!['wait', 'skip', 'allow'].includes(overlap))
     refuse(`overlap of ${name} must be "wait", "skip" or "allow", not "${overlap}".`);
 
-  return {
-    ...work,
-    name: formerName,
-    timing: { cron, timeZone, everyMs, catchUp, overlap },
-    concurrency: overlap === 'allow' ? undefined : 1,
-    instanceConcurrency: limits.instanceConcurrency,
-  };
+  return { cron, timeZone, everyMs, catchUp, overlap };
 }
 
-function planWork(name: string, work: Work<never, never, AnyTables>, known: object) {
+function planWork(name: string, work: Work<never, never, AnyTables, unknown, never>, known: object) {
   checkJobName(name);
   checkOptions(name, work, known);
   checkHandlerOptions(name, work);

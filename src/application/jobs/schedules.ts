@@ -12,15 +12,22 @@
  */
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
-import { lastDueTime, type ScheduleDueTimes, scheduleDueTimesOf } from './due-times.ts';
+import {
+  clockWaitAdviceOf,
+  dueRunsOf,
+  firstDueTimeAfterChange,
+  liesTooFarAhead,
+  missedUntilMsOf,
+  type TimedSchedule,
+} from './due-runs.ts';
+import { scheduleDueTimesOf } from './due-times.ts';
 import type { JobEnqueuer } from './enqueue.ts';
 import { limits } from './limits.ts';
-import type { ResolvedQueueConfig, ScheduleTiming } from './options.ts';
+import type { ResolvedQueueConfig } from './options.ts';
 import { type JobQueueRow, type JobStore, jobsInStateSql, type RunSql } from './store.ts';
 
-interface Entry extends ScheduleTiming {
+interface Entry extends TimedSchedule {
   readonly name: string;
-  readonly times: ScheduleDueTimes;
   /** When this instance next reads the schedule's row. */
   checkAtMs: number;
   /** When this instance last read the schedule's row. */
@@ -159,7 +166,7 @@ export class ScheduleRunner {
   }
 
   async #fire(query: RunSql, entry: Entry): Promise<Fired> {
-    const { name, times, catchUp, overlap } = entry;
+    const { name, times } = entry;
     const row = await this.#store.lockQueue(query, name);
     const nowMs = this.#nowMs();
 
@@ -172,27 +179,14 @@ export class ScheduleRunner {
     const firstMs = this.#firstMs(entry, row, entry.contest?.dueMs ?? nowMs);
     if (firstMs > nowMs) return { checkAtMs: await this.#save(query, entry, firstMs) };
 
-    let dueMs = this.#skipMissed(entry, firstMs, nowMs);
-    let warning: string | undefined;
-    if (dueMs > firstMs) warning = `Due times since ${new Date(firstMs).toJSON()} were missed.`;
-
-    const runsAllowed = await this.#runsAllowed(query, entry);
-    const runs: number[] = [];
-    while (dueMs <= nowMs && runs.length < runsAllowed) {
-      runs.push(dueMs);
-      dueMs = times.after(dueMs);
-    }
-
-    const dropsExcessRuns = catchUp !== 'all' || overlap === 'skip';
-    if (dueMs <= nowMs && dropsExcessRuns) {
-      warning = `Earlier runs had not finished at ${new Date(dueMs).toJSON()}.`;
-      dueMs = times.after(nowMs);
-    }
+    const missedUntilMs = missedUntilMsOf(this.#startedMs, nowMs);
+    const unfinishedCount = await this.#countUnfinished(query, name);
+    const { runs, nextMs, warning } = dueRunsOf(entry, { firstMs, nowMs, missedUntilMs, unfinishedCount });
 
     await this.#enqueuer.addRuns(query, name, runs);
-    await this.#save(query, entry, dueMs, runs.at(-1));
+    await this.#save(query, entry, nextMs, runs.at(-1));
 
-    const checkAtMs = dueMs > nowMs ? dueMs : nowMs + limits.pollMs;
+    const checkAtMs = nextMs > nowMs ? nextMs : nowMs + limits.pollMs;
     return { checkAtMs, runCount: runs.length, warning };
   }
 
@@ -211,26 +205,12 @@ export class ScheduleRunner {
     if (steadyMs - (entry.warnedAtMs ?? -Infinity) < limits.clockWarningIntervalMs) return;
     entry.warnedAtMs = steadyMs;
 
-    const error =
-      `It waits until ${new Date(atMs).toJSON()}, because this clock is behind or a clock was ahead. ` +
-      `If it is ${new Date(this.#nowMs()).toJSON()} now, let it continue from now: ` +
-      `npx holdfast jobs resume ${this.#context.name} ${entry.name}`;
+    const error = clockWaitAdviceOf(this.#context.name, entry.name, atMs, this.#nowMs());
     this.#context.log.warn({ status: 'schedule waits for the clock', schedule: entry.name, error });
   }
 
   #liesTooFarAhead({ times }: Entry, dueMs: number): boolean {
-    return dueMs > times.after(this.#nowMs() + limits.clockSkewMsMax);
-  }
-
-  /** Applies `catchUp`: returns the first due time from `firstMs` on that is to become a run. */
-  #skipMissed({ times, catchUp }: Entry, firstMs: number, nowMs: number): number {
-    // A due time was missed if it is long past, or if it came before this instance started.
-    const missedUntilMs = Math.max(this.#startedMs, nowMs - limits.missedAfterMs);
-    if (catchUp === 'all' || firstMs > missedUntilMs) return firstMs;
-
-    const lastMs = lastDueTime(times, firstMs, nowMs);
-    const skipsLast = catchUp === 'none' && lastMs <= missedUntilMs;
-    return skipsLast ? times.after(lastMs) : lastMs;
+    return liesTooFarAhead(times, dueMs, this.#nowMs());
   }
 
   /**
@@ -263,19 +243,15 @@ export class ScheduleRunner {
   #firstMs(entry: Entry, { schedule, next, fired }: JobQueueRow, fromMs: number): number {
     if (schedule === entry.times.text && next !== null) return next;
 
-    const changeMs = Math.min(fromMs, next ?? Infinity);
-    return entry.times.after(Math.max(fired ?? 0, changeMs - 1));
+    return firstDueTimeAfterChange(entry.times, { next, fired }, fromMs);
   }
 
-  /** How many runs may be added. A run that waits for a retry does not block others. */
-  async #runsAllowed(query: RunSql, { name, overlap }: Entry): Promise<number> {
+  async #countUnfinished(query: RunSql, name: string): Promise<number> {
     const counts = ['ready', 'suspect', 'running'].map(
       (state) => `(SELECT count(*) FROM ${jobsInStateSql(state)})`,
     );
     const [row] = await query<{ count: number }>(`SELECT ${counts.join(' + ')} AS count`, { name });
-
-    const unfinishedMax = overlap === 'skip' ? 1 : limits.backlogMax;
-    return unfinishedMax - (row?.count ?? 0);
+    return row?.count ?? 0;
   }
 
   async #save(query: RunSql, { name, times }: Entry, next: number, fired?: number): Promise<number> {

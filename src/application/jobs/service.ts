@@ -3,7 +3,7 @@ import type { Schema } from '../../foundation/schema/index.ts';
 import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
-import { type JobType, storedJobNameOf } from './job.ts';
+import type { JobType } from './job.ts';
 import type { JobRuntime } from './open.ts';
 import { type AnyJobOptions, type JobOptions, planQueues } from './options.ts';
 
@@ -45,17 +45,12 @@ export function withJobs<Ons, Tables = AnyTables>(
   };
 }
 
-/** Lets a script call `enqueue` on the database of `service`. The running service finds the jobs. */
+/** Lets a script enqueue, schedule and read jobs in the database of `service`. The running service finds the jobs. */
 export async function enableEnqueuing<Tables>(
   database: Database<Tables>,
   { service, jobs }: { readonly service: string; readonly jobs: readonly JobType[] },
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const [{ JobStore }, { JobEnqueuer: Enqueuer }] = await Promise.all([
-    import('./store.ts'),
-    import('./enqueue.ts'),
-  ]);
-  const store = await JobStore.open(database as Database<AnyTables>, service);
-  for (const job of jobs) await store.addQueue(store.query, storedJobNameOf(job));
-  database.useJobTable(new Enqueuer(store, jobs, host));
+  const { openJobTable } = await import('./open.ts');
+  await openJobTable(database as Database<AnyTables>, service, jobs, host);
 }

@@ -25,6 +25,8 @@ export interface QueueStatus {
   /** For a schedule: its expression or interval, and its next due time. */
   readonly schedule?: string | undefined;
   readonly nextMs?: number | undefined;
+  /** For a job type: the schedules that the application has set, if any, and the first of their due times. */
+  readonly keyedSchedules?: { readonly count: number; readonly nextMs: number } | undefined;
   /** Set for a schedule that skips due times until `nextMs`, because a clock is behind or was ahead. */
   readonly isWaitingForClock?: true | undefined;
 }
@@ -44,4 +46,18 @@ export interface JobDetails {
   readonly traceId?: string | undefined;
   /** Set when one job is shown, and left out of lists. */
   readonly payload?: unknown;
+}
+
+/** A schedule that the application has set. */
+export interface KeyedScheduleDetails {
+  /** The job type. */
+  readonly name: string;
+  readonly key: string;
+  readonly group?: string | undefined;
+  /** Its expression and time zone, or its interval. */
+  readonly schedule: string;
+  readonly nextMs: number;
+  /** The latest due time that has become a run. */
+  readonly lastMs?: number | undefined;
+  readonly payload: unknown;
 }

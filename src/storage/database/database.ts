@@ -5,7 +5,7 @@ import type { ConnectionOptions } from './connection.ts';
 import { TransactionConflictThrottle } from './contention.ts';
 import { type KyselyInstanceProps, kyselyPropsOf } from './dialect.ts';
 import type { CrossInstanceNotifier } from './engine.ts';
-import { type JobTable, type TransactionalJobEnqueuer, unconfiguredJobTable } from './enqueuer.ts';
+import { type JobTable, jobMethodsOf, type TransactionalJobs, unconfiguredJobTable } from './enqueuer.ts';
 import { readMigrationHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
@@ -83,23 +83,35 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#parts.jobs = jobs;
   }
 
+  readonly #jobs = jobMethodsOf(
+    undefined,
+    (read) => read(this.#parts.jobs),
+    async (write) => {
+      throwIfAttemptSuperseded();
+      return write(this.#parts.jobs);
+    },
+  );
+
   /** Stores a job of `holdfast/jobs`, and returns its id once that is durable. */
-  readonly enqueue: TransactionalJobEnqueuer['enqueue'] = async (job, payload, options) => {
-    throwIfAttemptSuperseded();
-    return (await this.#parts.jobs.add(job, [payload], options))[0] as string;
-  };
-
+  readonly enqueue: TransactionalJobs['enqueue'] = this.#jobs.enqueue;
   /** Stores a job for each payload, all or none. */
-  readonly enqueueAll: TransactionalJobEnqueuer['enqueueAll'] = async (job, payloads, options) => {
-    throwIfAttemptSuperseded();
-    return this.#parts.jobs.add(job, payloads, options);
-  };
-
+  readonly enqueueAll: TransactionalJobs['enqueueAll'] = this.#jobs.enqueueAll;
   /** Removes the waiting job with this key. Returns false if there is none. */
-  readonly cancelJob: TransactionalJobEnqueuer['cancelJob'] = async (job, key) => {
-    throwIfAttemptSuperseded();
-    return this.#parts.jobs.cancel(job, key);
-  };
+  readonly cancelJob: TransactionalJobs['cancelJob'] = this.#jobs.cancelJob;
+  /** Repeats a job with this payload, or changes the schedule that has the key. */
+  readonly schedule: TransactionalJobs['schedule'] = this.#jobs.schedule;
+  /** Removes a schedule and cancels its runs. Returns false if there is none. */
+  readonly unschedule: TransactionalJobs['unschedule'] = this.#jobs.unschedule;
+  /** Deletes the done, cancelled and dead jobs of a group, and returns their number. */
+  readonly deleteJobOutcomes: TransactionalJobs['deleteJobOutcomes'] = this.#jobs.deleteJobOutcomes;
+  /** Returns a job or its kept outcome. The state is `unknown` if neither is found. */
+  readonly findJob: TransactionalJobs['findJob'] = this.#jobs.findJob;
+  /** Returns a page of jobs and kept outcomes. */
+  readonly listJobs: TransactionalJobs['listJobs'] = this.#jobs.listJobs;
+  /** Returns the schedule with this key and its next due time, or undefined. */
+  readonly findSchedule: TransactionalJobs['findSchedule'] = this.#jobs.findSchedule;
+  /** Returns a page of the schedules that the application has set. */
+  readonly listSchedules: TransactionalJobs['listSchedules'] = this.#jobs.listSchedules;
 
   /** Like `transaction()`, and no other exclusive transaction overlaps it, on any instance. */
   exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {

@@ -24,8 +24,17 @@ export {
 export { bookkeeping, PlatformStatement, type Queryable, withPlaceholdersOf } from './bookkeeping.ts';
 export type { Database } from './database.ts';
 export { drizzleDriver } from './drizzle.ts';
-export type { EnqueueOptions, JobTable } from './enqueuer.ts';
+export type { EnqueueOptions, JobCallTransaction, JobTable, ScheduleOptions } from './enqueuer.ts';
 export { isOutcomeUnknown } from './errors.ts';
+export type {
+  FoundJob,
+  FoundSchedule,
+  GroupScope,
+  JobProgress,
+  JobState,
+  Page,
+  PageOptions,
+} from './job-reads.ts';
 export { migrationsIn } from './migrations/folder.ts';
 export type { AnyTables, Migration, Migrations } from './migrations/list.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';

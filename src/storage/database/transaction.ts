@@ -13,7 +13,7 @@ import { HoldfastError, throwIfFailure } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { TransactionConflictThrottle } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
-import type { JobTable, TransactionalJobEnqueuer } from './enqueuer.ts';
+import { type JobTable, jobMethodsOf, type TransactionalJobs } from './enqueuer.ts';
 import { isTransactionConflict } from './errors.ts';
 import { throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
@@ -40,7 +40,7 @@ interface Publisher {
  *   await tx.publish(OrderPaid, order);
  * }
  */
-export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & TransactionalJobEnqueuer;
+export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & TransactionalJobs;
 
 /** @internal Stores published events. `holdfast/events` implements it. */
 export interface Outbox {
@@ -80,7 +80,7 @@ function extend<Tx extends Queryable>(
   tx: Tx,
   parts: TransactionDependencies,
   writes: Writes,
-): Tx & Publisher & TransactionalJobEnqueuer {
+): Tx & Publisher & TransactionalJobs {
   const inOrder = <T>(write: () => Promise<T>): Promise<T> => {
     // Chained, because validation is asynchronous and must not reorder the calls.
     const written = Promise.resolve(writes.last).then(() => {
@@ -95,14 +95,13 @@ function extend<Tx extends Queryable>(
     writes.onCommit.push(() => parts.outbox.committed());
     return inOrder(() => parts.outbox.add(tx, event, payloads));
   };
-  const within = { tx, onCommit: writes.onCommit };
-  const enqueuer: TransactionalJobEnqueuer = {
-    enqueue: (job, payload, options) =>
-      inOrder(async () => (await parts.jobs.add(job, [payload], options, within))[0] as string),
-    enqueueAll: (job, payloads, options) => inOrder(() => parts.jobs.add(job, payloads, options, within)),
-    cancelJob: (job, key) => inOrder(() => parts.jobs.cancel(job, key, within)),
-  };
-  return Object.assign(tx, enqueuer, { publish });
+  const jobs = jobMethodsOf(
+    { tx, onCommit: writes.onCommit },
+    // A read waits for the writes before it, but its failure does not fail the transaction.
+    (read) => Promise.resolve(writes.last).then(() => read(parts.jobs)),
+    (write) => inOrder(() => write(parts.jobs)),
+  );
+  return Object.assign(tx, jobs, { publish });
 }
 
 export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Tables> {
@@ -196,7 +195,7 @@ export class ManualTransactionBuilder<Tables> extends ControlledTransactionBuild
     return new ManualTransactionBuilder(this.#builder.setIsolationLevel(level), this.#parts);
   }
 
-  override async execute(): Promise<ControlledTransaction<Tables> & Publisher & TransactionalJobEnqueuer> {
+  override async execute(): Promise<ControlledTransaction<Tables> & Publisher & TransactionalJobs> {
     return extend(await this.#builder.execute(), this.#parts, { onCommit: [] });
   }
 }

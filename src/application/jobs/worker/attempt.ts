@@ -1,9 +1,10 @@
-import { decodePayload, describeFieldProblems } from '../../../foundation/schema/index.ts';
-import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { HoldfastError, must } from '../../../foundation/std/index.ts';
+import type { JobProgress } from '../../../storage/database/index.ts';
 import { PermanentError, retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
+import type { StoredJobResult } from '../removal.ts';
+import { decodeJobPayload, encodeJobResult, storedErrorTextOf } from '../stored-values.ts';
 import type { ClaimedJob } from './claim.ts';
 import type { JobAttemptOutcome } from './outcomes.ts';
 
@@ -14,6 +15,8 @@ export class JobAttempt {
   readonly owner: string;
   /** Why the attempt was revoked, for example after a lost lease. Its outcome is then discarded. */
   revocation: Error | undefined;
+  /** The latest report of an effect, until it is stored. */
+  progress: JobProgress | undefined;
   readonly #scope: ServiceContext;
   #abort: ((reason: Error) => void) | undefined;
 
@@ -24,8 +27,45 @@ export class JobAttempt {
     this.#scope = scope;
   }
 
+  /** Runs a `handle`. A result that cannot be stored fails it, so its writes never commit without one. */
+  async runHandle(tx: object): Promise<StoredJobResult | undefined> {
+    const returned = await this.#run({ tx });
+    return this.plan.type?.result && this.#storedResultOf(returned);
+  }
+
+  /** Runs an `effect`. Once it has returned it is done, even if its result cannot be stored. */
+  runEffect(): Promise<JobAttemptOutcome> {
+    const reportProgress = (done: number, total?: number): void => {
+      this.progress = { done: Number(done), total: total === undefined ? undefined : Number(total) };
+    };
+    const lost = (error: unknown): StoredJobResult => {
+      this.#scope.log.warn({
+        status: 'job result not stored',
+        job: this.plan.name,
+        job_id: this.job.id,
+        error,
+      });
+      return { result: null, error: storedErrorTextOf(error) };
+    };
+
+    return this.#run(this.plan.type && { reportProgress }).then(
+      (returned) =>
+        this.plan.type?.result === undefined
+          ? { type: 'done' }
+          : this.#storedResultOf(returned)
+              .catch(lost)
+              .then((stored) => ({ type: 'done', stored })),
+      (error: unknown) => this.failure(error),
+    );
+  }
+
+  async #storedResultOf(returned: unknown): Promise<StoredJobResult> {
+    const schema = must(this.plan.type?.result, 'a result schema');
+    return { result: await encodeJobResult(schema, returned), error: null };
+  }
+
   /** Calls the handler. Rejects at the timeout or a revocation, whether or not the handler returns. */
-  run(extraContext?: object): Promise<void> {
+  #run(extraContext: object | undefined): Promise<unknown> {
     const { handleMessage } = this.#scope;
     const message = { name: this.plan.name, traceparent: this.job.trace };
 
@@ -45,8 +85,7 @@ export class JobAttempt {
     const { attemptsMax } = this.plan;
     const { attempts } = this.job;
 
-    // PostgreSQL refuses NUL in a text.
-    const text = describeError(error).replaceAll('\0', ' ').slice(0, limits.errorLengthMax);
+    const text = storedErrorTextOf(error);
 
     const isLastAttempt = attempts + 1 >= attemptsMax || error instanceof PermanentError;
     if (isLastAttempt) return { type: 'failed', error, text, dueMs: undefined };
@@ -56,12 +95,12 @@ export class JobAttempt {
     return { type: 'failed', error, text, dueMs: nowMs + pauseMs };
   }
 
-  #callUntilAborted(extraContext: object | undefined): Promise<void> {
+  #callUntilAborted(extraContext: object | undefined): Promise<unknown> {
     const { clock } = this.#scope.host;
     const { timeoutMs } = this.plan;
     const controller = new AbortController();
 
-    return new Promise<void>((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       const abort = (reason: Error): void => {
         timer.cancel();
         reject(reason);
@@ -80,9 +119,9 @@ export class JobAttempt {
 
       const context = { ...this.#scope, ...extraContext, signal: controller.signal };
       this.#call(context).then(
-        () => {
+        (returned) => {
           cleanUp();
-          resolve();
+          resolve(returned);
         },
         (error: unknown) => {
           cleanUp();
@@ -92,22 +131,18 @@ export class JobAttempt {
     });
   }
 
-  async #call(context: object): Promise<void> {
+  async #call(context: object): Promise<unknown> {
     const { currentName: name, type, run } = this.plan;
-    const { id, key, payload, created, attempts } = this.job;
+    const { id, key, created, attempts, scheduled } = this.job;
     const attempt = attempts + 1;
 
-    const isScheduledRun = type === undefined;
-    if (isScheduledRun) {
-      await run({ id, name, attempt, dueAtMs: Number(payload) }, context);
-      return;
-    }
+    const isDeclaredSchedule = type === undefined;
+    if (isDeclaredSchedule) return run({ id, name, attempt, dueAtMs: Number(this.job.payload) }, context);
 
-    const checked = await decodePayload(type.payload, payload);
-    if (checked.problems !== undefined)
-      throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
+    const payload = await decodeJobPayload(type, this.job.payload);
+    if (this.revocation !== undefined) return undefined;
 
-    const job = { id, name, attempt, payload: checked.value, key: key ?? undefined, enqueuedAtMs: created };
-    if (this.revocation === undefined) await run(job, context);
+    const job = { id, name, attempt, payload, key: key ?? undefined, enqueuedAtMs: created };
+    return run(scheduled === null ? job : { ...job, dueAtMs: scheduled }, context);
   }
 }

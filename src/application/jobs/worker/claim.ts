@@ -1,13 +1,18 @@
 /** Claims due jobs of one queue. A queue with limits is locked first, so that no instance exceeds them. */
+import { parkRunsOutOfTurn } from '../keyed-schedules/turns.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobRow } from '../schema.ts';
 import { type JobStore, jobsInStateSql, type RunSql } from '../store.ts';
 import { JobRateLimitWindow } from './rate.ts';
 
-const claimed = 'id, grp, rank, due, key, payload, trace, created, attempts, interruptions';
+const claimed = `id, grp, rank, due, key, payload, trace, created, attempts, interruptions,
+  schedule_key, scheduled, is_serial`;
 
-export type ClaimedJob = Omit<JobRow, 'name' | 'state' | 'slot' | 'owner' | 'cancelled' | 'error'>;
+export type ClaimedJob = Omit<
+  JobRow,
+  'name' | 'state' | 'slot' | 'owner' | 'cancelled' | 'error' | 'is_parked' | 'progress'
+>;
 
 export interface JobClaimRequest {
   readonly plan: ResolvedQueueConfig;
@@ -72,8 +77,9 @@ export async function claimJobs(
   const freeByRate = window?.free ?? Infinity;
   const count = Math.min(request.count, freeByConcurrency, freeByRate);
 
-  const taken =
+  const found =
     count > 0 ? await take(store, query, { ...request, count }, running) : { jobs: [], hasMore: false };
+  const taken = { ...found, jobs: await parkRunsOutOfTurn(store, query, name, found.jobs) };
 
   if (window !== undefined && taken.jobs.length > 0) {
     const text =

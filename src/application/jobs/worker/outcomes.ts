@@ -3,11 +3,12 @@
  * lost its lease changes nothing.
  */
 import { limits } from '../limits.ts';
+import { removeJobs, type StoredJobResult } from '../removal.ts';
 import type { JobRow } from '../schema.ts';
 import type { JobStore, RunSql } from '../store.ts';
 
 export type JobAttemptOutcome =
-  | { readonly type: 'done' }
+  | { readonly type: 'done'; readonly stored?: StoredJobResult | undefined }
   /** A failure without a due time makes the job a dead letter. */
   | {
       readonly type: 'failed';
@@ -18,23 +19,13 @@ export type JobAttemptOutcome =
   /** The job becomes due again without counting as an attempt, because its instance is stopping. */
   | { readonly type: 'handed back' };
 
-/** Removes jobs that have succeeded. Returns how many of them `owner` still held. */
-export async function completeJobs(
-  store: JobStore,
-  query: RunSql,
-  owner: string,
-  ids: readonly string[],
-): Promise<number> {
-  if (ids.length === 0) return 0;
-  const text = `DELETE FROM holdfast_jobs WHERE id ${store.inList('ids')} AND owner = :owner`;
-  return (await query(text, { ids, owner })).changed;
-}
-
 /** Stores a failed attempt. Returns false if the job was cancelled or taken over. */
 export async function failJob(
+  store: JobStore,
   query: RunSql,
   job: {
     readonly id: string;
+    readonly name: string;
     readonly owner: string;
     readonly text: string;
     readonly dueMs: number | undefined;
@@ -42,15 +33,15 @@ export async function failJob(
 ): Promise<boolean> {
   const nextState = job.dueMs === undefined ? "state = 'dead'" : "state = 'delayed', due = :dueMs";
   const updated = await query(
-    `UPDATE holdfast_jobs SET ${nextState}, owner = NULL,
+    `UPDATE holdfast_jobs SET ${nextState}, owner = NULL, is_parked = NULL, progress = NULL,
       error = :text, attempts = attempts + 1, interruptions = 0
       WHERE id = :id AND owner = :owner AND cancelled = 0 RETURNING 1`,
     job,
   );
   if (updated.length > 0) return true;
 
-  // A job that was cancelled while it ran is deleted instead of retried.
-  await query('DELETE FROM holdfast_jobs WHERE id = :id AND owner = :owner', job);
+  // A job that was cancelled while it ran is removed instead of retried.
+  await removeJobs(store, query, [job], { state: 'cancelled', owner: job.owner });
   return false;
 }
 
@@ -65,7 +56,7 @@ export async function releaseJobs(
   const count = `interruptions + ${Number(jobs.isInterrupted)}`;
   const error = `Its instance died or hung during ${limits.interruptionsMax} attempts in a row.`;
   const rows = await query<JobRow>(
-    `UPDATE holdfast_jobs SET owner = NULL, interruptions = ${count},
+    `UPDATE holdfast_jobs SET owner = NULL, progress = NULL, interruptions = ${count},
       state = CASE WHEN ${count} >= ${limits.interruptionsMax} THEN 'dead'
         WHEN ${count} >= ${limits.suspectAfter} THEN 'suspect' ELSE 'ready' END,
       error = CASE WHEN ${count} >= ${limits.interruptionsMax} THEN :error ELSE error END
@@ -73,8 +64,8 @@ export async function releaseJobs(
     { ...jobs, error },
   );
 
-  const ids = rows.filter(({ cancelled }) => cancelled === 1).map(({ id }) => id);
-  if (ids.length > 0) await query(`DELETE FROM holdfast_jobs WHERE id ${store.inList('ids')}`, { ids });
+  const cancelledJobs = rows.filter(({ cancelled }) => cancelled === 1);
+  await removeJobs(store, query, cancelledJobs, { state: 'cancelled' });
 
   await restoreDeduplicationKeys(store, query, rows);
   return rows.filter(({ cancelled }) => cancelled === 0);

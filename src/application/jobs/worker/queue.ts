@@ -1,18 +1,14 @@
 import type { ServiceContext } from '../../service/index.ts';
+import { wakeNextRuns } from '../keyed-schedules/turns.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
+import { removeJobs } from '../removal.ts';
 import type { JobStore, RunSql } from '../store.ts';
 import { JobAttempt } from './attempt.ts';
 import { type ClaimedJob, claimJobs, type JobClaimResult, promoteDueJobs } from './claim.ts';
 import type { JobWorkerLease } from './lease.ts';
-import {
-  completeJobs,
-  failJob,
-  type JobAttemptOutcome,
-  releaseJobs,
-  restoreDeduplicationKeys,
-} from './outcomes.ts';
+import { failJob, type JobAttemptOutcome, releaseJobs, restoreDeduplicationKeys } from './outcomes.ts';
 
 export interface JobQueueDependencies {
   readonly store: JobStore;
@@ -47,14 +43,18 @@ export class JobQueue {
   /** By id: the attempts whose jobs this instance owns, until their outcome is stored. */
   readonly held = new Map<string, JobAttempt>();
 
-  // These three fields are cached hints about the queue's rows in the database. The next poll corrects any
+  // These four fields are cached hints about the queue's rows in the database. The next poll corrects any
   // that are out of date.
   hasReady = false;
   hasSuspect = false;
   dueMs = Number.POSITIVE_INFINITY;
+  /** When the first keyed schedule of the job type is due. */
+  scheduleDueMs = Number.POSITIVE_INFINITY;
 
   readonly #parts: JobQueueDependencies;
   readonly #outcomes = new Map<JobAttempt, JobAttemptOutcome>();
+  /** The runs of keyed schedules that have ended here, until the next run of each has been woken. */
+  #endedRuns: ClaimedJob[] = [];
   #lastGroup: string | undefined;
 
   constructor(plan: ResolvedQueueConfig, parts: JobQueueDependencies) {
@@ -65,6 +65,10 @@ export class JobQueue {
   /** Attempts that have not ended. */
   get busyCount(): number {
     return this.held.size - this.#outcomes.size;
+  }
+
+  get hasRunsToWake(): boolean {
+    return this.#endedRuns.length > 0;
   }
 
   get runsSuspect(): boolean {
@@ -98,7 +102,8 @@ export class JobQueue {
     const takesSuspect = this.hasSuspect && allowsSuspect;
 
     const isDue = this.dueMs <= wallMs();
-    const hasChanges = isDue || ended.length > 0;
+    const endedRuns = this.#endedRuns.slice();
+    const hasChanges = isDue || ended.length > 0 || endedRuns.length > 0;
     const mayFindJobs = this.hasReady || takesSuspect || hasChanges;
     const shouldClaim = count > 0 && mayFindJobs;
     if (!shouldClaim && !hasChanges) return [];
@@ -114,6 +119,7 @@ export class JobQueue {
       // Due jobs are moved from `delayed` to `ready` even if no concurrency slot is free, so that priorities
       // and groups apply as soon as a slot frees up.
       const nextDueMs = isDue ? await promoteDueJobs(store, query, plan.name, wallMs()) : Infinity;
+      await wakeNextRuns(store, query, plan.name, endedRuns);
       if (owner === undefined) return { nextDueMs, claimed: undefined };
 
       const request = { plan, owner, count, takesSuspect, afterGroup: this.#lastGroup, wallMs };
@@ -122,6 +128,7 @@ export class JobQueue {
     };
     const [recorded, { nextDueMs, claimed }] = await this.#recordAndRun(ended, promoteAndClaim);
 
+    this.#endedRuns = this.#endedRuns.slice(endedRuns.length);
     for (const each of recorded) this.#report(each);
     for (const { attempt } of ended) this.#remove(attempt);
 
@@ -136,6 +143,7 @@ export class JobQueue {
   #remove(attempt: JobAttempt): void {
     if (this.held.get(attempt.job.id) === attempt) this.held.delete(attempt.job.id);
     this.#outcomes.delete(attempt);
+    if (attempt.job.is_serial === 1) this.#endedRuns.push(attempt.job);
   }
 
   /** Stores the outcomes and runs `work`, usually in one transaction. */
@@ -199,9 +207,13 @@ export class JobQueue {
     // All outcomes have one owner, because a lost lease makes the queue forget its attempts.
     const owner = ended[0]?.attempt.owner ?? '';
     const idOf = ({ attempt }: EndedAttempt): string => attempt.job.id;
+    const { name } = this.plan;
 
     const done = ended.filter(({ outcome }) => outcome.type === 'done');
-    await completeJobs(store, query, owner, done.map(idOf));
+    const doneJobs = ended.flatMap(({ attempt, outcome }) =>
+      outcome.type === 'done' ? { id: attempt.job.id, name, stored: outcome.stored } : [],
+    );
+    await removeJobs(store, query, doneJobs, { state: 'done', owner });
 
     const handedBack = ended.filter(({ outcome }) => outcome.type === 'handed back');
     await releaseJobs(store, query, { ids: handedBack.map(idOf), owner, isInterrupted: false });
@@ -209,7 +221,7 @@ export class JobQueue {
     const failed: EndedAttempt[] = [];
     for (const each of ended) {
       if (each.outcome.type !== 'failed') continue;
-      const wasStillOwned = await failJob(query, { ...each.outcome, id: idOf(each), owner });
+      const wasStillOwned = await failJob(store, query, { ...each.outcome, id: idOf(each), name, owner });
       if (wasStillOwned) failed.push(each);
     }
 

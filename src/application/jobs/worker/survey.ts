@@ -1,7 +1,10 @@
 import { type JobStore, jobsInStateSql } from '../store.ts';
 
 export interface QueuePollSnapshot {
-  /** One entry for each non-empty state of each queue. `atMs` is the first due time of the delayed jobs. */
+  /**
+   * One entry for each non-empty state of each queue, and with the state `scheduled` for its keyed schedules.
+   * `atMs` is the first due time of the delayed jobs, or of the schedules.
+   */
   readonly waiting: readonly { readonly state: string; readonly name: string; readonly atMs: number }[];
   /** The heartbeat count of each lease holder. It is undefined for an owner of jobs without a lease row. */
   readonly beats: ReadonlyMap<string, number | undefined>;
@@ -32,6 +35,8 @@ export async function readQueuePollSnapshot(
   const rows = await store.query<{ kind: string; name: string; number: number | null }>(
     `${first('ready', 'grp, rank, due, id')} UNION ALL ${first('suspect', 'due')}
       UNION ALL ${first('delayed', 'due')}
+      UNION ALL SELECT 'scheduled', value, (SELECT wake FROM holdfast_job_schedules
+        WHERE service = :service AND name = value ORDER BY wake LIMIT 1) FROM ${queues}
       UNION ALL SELECT DISTINCT 'owner', owner, 0 FROM ${running}
       UNION ALL SELECT 'owned', id, 0 FROM ${running} AND owner = :member
       UNION ALL SELECT 'contested', name || ' ' || schedule, 0 FROM holdfast_job_queues
@@ -44,7 +49,7 @@ export async function readQueuePollSnapshot(
     rows.filter(({ kind, number }) => number !== null && kinds.includes(kind));
 
   return {
-    waiting: of('ready', 'suspect', 'delayed').map(({ kind, name, number }) => ({
+    waiting: of('ready', 'suspect', 'delayed', 'scheduled').map(({ kind, name, number }) => ({
       state: kind,
       name,
       atMs: Number(number),

@@ -3,9 +3,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { mayBatchInOneTransaction } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
+import { type EndedJob, removeJobs } from '../removal.ts';
 import type { JobStore } from '../store.ts';
 import type { JobAttempt } from './attempt.ts';
-import { completeJobs, type JobAttemptOutcome } from './outcomes.ts';
+import type { JobAttemptOutcome } from './outcomes.ts';
 
 /** Reports the end of an attempt. With `committed` or `lost` there is no outcome left to store. */
 type Ended = (attempt: JobAttempt, result: JobAttemptOutcome | 'committed' | 'lost') => void;
@@ -97,17 +98,18 @@ export class JobTransactionRunner {
           if (store.isSqlite) this.#writing = batch;
 
           const endMs = this.#clock.nowMs() + limits.batchMs;
+          const done: EndedJob[] = [];
           for (current of batch) {
-            await current.run({ tx });
+            const stored = await current.runHandle(tx);
+            done.push({ id: current.job.id, name: current.plan.name, stored });
+
             const hasRoom = !isRepeat && current === batch.at(-1) && this.#clock.nowMs() < endMs;
             if (hasRoom && this.#nextMayJoin(current)) batch.push(this.#pending.shift() as JobAttempt);
           }
           current = undefined;
 
-          const query = store.within(tx);
-          const ids = batch.map(({ job }) => job.id);
-          const completedCount = await completeJobs(store, query, owner, ids);
-          if (completedCount < ids.length) throw new LeaseLost();
+          const completedCount = await removeJobs(store, store.within(tx), done, { state: 'done', owner });
+          if (completedCount < done.length) throw new LeaseLost();
 
           const isRevoked = batch.some(({ revocation }) => revocation !== undefined);
           if (isRevoked) throw new LeaseLost();

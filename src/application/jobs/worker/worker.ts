@@ -1,6 +1,7 @@
 import { after, alignedPeriodMs } from '../../../foundation/host/index.ts';
 import { BackgroundPoller, type Drainable, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
+import type { KeyedScheduleFiring } from '../keyed-schedules/firing.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
@@ -9,6 +10,7 @@ import type { JobStore } from '../store.ts';
 import type { JobAttempt } from './attempt.ts';
 import { ExpiredJobLeaseReclaimer, JobWorkerLease } from './lease.ts';
 import { type JobAttemptOutcome, releaseJobs } from './outcomes.ts';
+import { storeProgress } from './progress.ts';
 import { JobQueue } from './queue.ts';
 import { readQueuePollSnapshot } from './survey.ts';
 import { JobTransactionRunner } from './transactions.ts';
@@ -17,7 +19,8 @@ interface WorkerParts {
   readonly store: JobStore;
   readonly scope: ServiceContext;
   readonly metrics: JobMetrics;
-  readonly schedules: ScheduleRunner | undefined;
+  readonly schedules: ScheduleRunner;
+  readonly firing: KeyedScheduleFiring;
 }
 
 /** Runs the jobs of one instance. One loop makes all claims, so that they share few transactions. */
@@ -78,6 +81,19 @@ export class JobWorker implements Drainable {
     if (this.#isStarted) this.#poller.within(Math.max(0, delayMs));
   }
 
+  /** Wakes the worker in time for a keyed schedule that this instance has just stored. */
+  scheduled(name: string, dueMs: number): void {
+    const queue = this.#queues.get(name) as JobQueue;
+    queue.scheduleDueMs = Math.min(queue.scheduleDueMs, dueMs);
+    if (this.#isStarted) this.#poller.within(Math.max(0, dueMs - this.#parts.store.nowMs()));
+  }
+
+  /** The job types that have keyed schedules, as far as this instance has seen. */
+  get scheduledNames(): string[] {
+    const scheduled = this.#queues.values().filter(({ scheduleDueMs }) => scheduleDueMs < Infinity);
+    return Array.from(scheduled, ({ plan }) => plan.name);
+  }
+
   finish(): Promise<void> {
     const idle = this.#whenIdle();
     for (const attempt of this.#transactions.takePending()) this.#ended(attempt, { type: 'handed back' });
@@ -122,7 +138,8 @@ export class JobWorker implements Drainable {
     const collect = (error: unknown): void => void errors.push(error);
     if (!this.#isStopping) {
       if (clock.nowMs() >= this.#surveyAtMs) await this.#survey().catch(collect);
-      await schedules?.fire((name) => this.added(name, 0)).catch(collect);
+      await schedules.fire((name) => this.added(name, 0)).catch(collect);
+      for (const queue of this.#queues.values()) await this.#fireKeyedSchedules(queue).catch(collect);
     }
     for (const queue of this.#queues.values()) await this.#serve(queue).catch(collect);
 
@@ -139,15 +156,26 @@ export class JobWorker implements Drainable {
     if (!this.#isStopping) this.#scheduleTick();
   }
 
+  async #fireKeyedSchedules(queue: JobQueue): Promise<void> {
+    const { store, firing } = this.#parts;
+    if (queue.scheduleDueMs > store.nowMs()) return;
+
+    // The hint is reset first, so that a schedule committed during the batch is not missed.
+    queue.scheduleDueMs = Number.POSITIVE_INFINITY;
+    const nextMs = await firing.fireBatch(queue.plan.name);
+    queue.scheduleDueMs = Math.min(queue.scheduleDueMs, nextMs);
+    queue.hasReady = true;
+  }
+
   #scheduleTick(): void {
     const { scope, schedules } = this.#parts;
     const { clock } = scope.host;
 
     const dueTimes = [...this.#queues.values()].map((queue) => {
       const canClaim = queue.hasReady && this.#roomIn(queue) > 0;
-      return canClaim ? 0 : queue.dueMs;
+      return canClaim || queue.hasRunsToWake ? 0 : Math.min(queue.dueMs, queue.scheduleDueMs);
     });
-    const untilDueMs = Math.min(schedules?.nextMs ?? Infinity, ...dueTimes) - clock.wallMs();
+    const untilDueMs = Math.min(schedules.nextMs, ...dueTimes) - clock.wallMs();
     const untilSurveyMs = this.#surveyAtMs - clock.nowMs();
     this.#poller.within(Math.max(0, Math.min(untilDueMs, untilSurveyMs)));
   }
@@ -171,10 +199,7 @@ export class JobWorker implements Drainable {
   }
 
   #runEffect(attempt: JobAttempt): void {
-    attempt.run().then(
-      () => this.#ended(attempt, { type: 'done' }),
-      (error: unknown) => this.#ended(attempt, attempt.failure(error)),
-    );
+    void attempt.runEffect().then((outcome) => this.#ended(attempt, outcome));
   }
 
   #roomIn({ plan, busyCount }: JobQueue): number {
@@ -214,11 +239,12 @@ export class JobWorker implements Drainable {
     const isPollRequested = this.#surveyAtMs <= 0;
     if (beats.size === 0 && !isPollRequested) this.#surveyAtMs = idleSurveyAtMs;
 
-    schedules?.defend(contested);
+    schedules.defend(contested);
     for (const { state, name, atMs } of waiting) {
       const queue = this.#queues.get(name) as JobQueue;
       if (state === 'ready') queue.hasReady = true;
       else if (state === 'suspect') queue.hasSuspect = true;
+      else if (state === 'scheduled') queue.scheduleDueMs = Math.min(queue.scheduleDueMs, atMs);
       else queue.dueMs = Math.min(queue.dueMs, atMs);
     }
 
@@ -238,6 +264,8 @@ export class JobWorker implements Drainable {
 
     const hasTakenOver = await this.#takeover.observe(beats);
     if (hasTakenOver) this.#surveyAtMs = clock.nowMs() + limits.batchMs;
+
+    await storeProgress(store, this.#attempts());
   }
 
   #drop(attempt: JobAttempt, why: string): void {

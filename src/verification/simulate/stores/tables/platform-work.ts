@@ -19,6 +19,7 @@ interface Entry {
 const selections: readonly (readonly [table: RegExp, columns: string, condition?: string])[] = [
   [/^holdfast_jobs$/, "'job', name, state, due, error"],
   [/^holdfast_job_queues$/, "'schedule', name, '', next, ''", 'next IS NOT NULL'],
+  [/^holdfast_job_schedules$/, "'schedule', name, '', next, ''"],
   [
     /^holdfast_\w+_log$/,
     "'saga', '', state, due, data",
