@@ -36,7 +36,10 @@ export function jobEndpoints(parts: Parts): Endpoint[] {
     method,
     path: jobsPath + path,
     isInternal: true,
-    handle: async ({ body }) => ({ status: 200, body: await handle(Object(body)) }),
+    handle: async ({ body, query }) => ({
+      status: 200,
+      body: await handle(Object(method === 'GET' ? query : body)),
+    }),
   });
 
   const action = (name: string, act: (parts: Parts, body: Body) => Promise<object>): Endpoint =>
@@ -51,7 +54,7 @@ export function jobEndpoints(parts: Parts): Endpoint[] {
     internal('GET', '', () => status(parts)),
     internal('POST', '/list', (body) => listJobs(store, queueIn(parts, body), nowMsOf(parts))),
     internal('POST', '/show', (body) => show(parts, body)),
-    internal('POST', '/schedule', (body) => showSchedule(parts, body)),
+    internal('GET', '/schedule', (query) => showSchedule(parts, query)),
     internal('POST', '/poll', async () => {
       parts.poll();
       return {};
@@ -93,8 +96,7 @@ async function withClockWait(
 
 async function showSchedule(parts: Parts, body: Body): Promise<object> {
   const { key } = body;
-  if (!isStorableKey(key))
-    return refuse('The body needs the key of a schedule, as in {"name":"...","key":"..."}.');
+  if (!isStorableKey(key)) return refuse('The query needs the key of a schedule, as in ?name=...&key=....');
 
   const name = queueIn(parts, body);
   const schedule = await findKeyedSchedule(parts.store, name, key);

@@ -93,7 +93,7 @@ export async function openJobRuntime(
     start() {
       worker.start();
       counting.within(0);
-      upkeep.within(limits.metricsMs);
+      upkeep.within(limits.idlePollMs);
     },
     close,
   };

@@ -1,9 +1,15 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { DecodedOutput, Json, Schema } from '../../foundation/schema/index.ts';
-import { checkOptions, HoldfastError, type KnownOptions } from '../../foundation/std/index.ts';
+import {
+  checkOptions,
+  HoldfastError,
+  type KnownOptions,
+  type TimeSpan,
+} from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import type { Abortable } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
+import { checkTransactionSteps } from './check-steps.ts';
 import {
   type ChildSagaOptions,
   type ChildSagaStepConfig,
@@ -14,7 +20,6 @@ import {
   type SettledChild,
 } from './children/define.ts';
 import type { Failure, TransactionStepKind } from './core/record.ts';
-import { limits } from './limits.ts';
 
 /** The context of every function of a step, in addition to its service's context. */
 export interface StepContext<Input, Results> {
@@ -104,7 +109,7 @@ export type StepDefinition = { readonly name: string; readonly kind: Transaction
     }
 >;
 
-type Duration<Context> = number | ((context: Context) => number);
+type Duration<Context> = TimeSpan | ((context: Context) => TimeSpan);
 
 const stepOptions: KnownOptions<SagaStepOptions<never>> = {
   when: true,
@@ -133,15 +138,23 @@ const participantOptions: KnownOptions<ParticipantCallOptions<never>> = {
 
 const remoteOptions = { ...participantOptions, ...stepOptions };
 
+type GroupFunction<Input = never> = (input: Input) => string | number;
+
 declare const types: unique symbol;
 
 /** A saga or a two-phase commit. */
-export interface TransactionDefinition<Input = Any, Results = Any, Signals = unknown> {
+export interface TransactionDefinition<Input = Any, Results = Any, Signals = unknown, Seen = unknown> {
   readonly name: string;
   readonly kind: 'saga' | '2pc';
   readonly schema: StandardSchemaV1 | undefined;
   readonly steps: readonly StepDefinition[];
-  readonly [types]?: { readonly input: Input; readonly results: Results; readonly signals: Signals };
+  readonly group?: GroupFunction | undefined;
+  readonly [types]?: {
+    readonly input: Input;
+    readonly results: Results;
+    readonly signals: Signals;
+    readonly seen: Seen;
+  };
 }
 
 type TxOf<Context> = Context extends { readonly tx: infer Tx }
@@ -155,23 +168,31 @@ type With<Results, Name extends string, Result> = Results & { readonly [Key in N
  * it, and `Signals` has the payloads as they are sent.
  */
 export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown>
-  implements TransactionDefinition<Input, Results, Signals>
+  implements TransactionDefinition<Input, Results, Signals, Seen>
 {
   readonly kind = 'saga';
   readonly name: string;
   readonly schema: StandardSchemaV1 | undefined;
   readonly steps: readonly StepDefinition[];
+  readonly group: GroupFunction | undefined;
   declare readonly [types]?: {
     readonly input: Input;
     readonly results: Results;
     readonly signals: Signals;
+    readonly seen: Seen;
   };
 
-  constructor(name: string, schema: StandardSchemaV1 | undefined, steps: readonly StepDefinition[]) {
-    check(name, steps);
+  constructor(
+    name: string,
+    schema: StandardSchemaV1 | undefined,
+    steps: readonly StepDefinition[],
+    group?: GroupFunction,
+  ) {
+    checkTransactionSteps(name, steps);
     this.name = name;
     this.schema = schema;
     this.steps = steps;
+    this.group = group;
   }
 
   /** Declares the type of the context that the steps receive, such as `ServiceContext<Tables, Config>`. */
@@ -217,7 +238,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     return this.#add({ ...step, name, kind: 'remote' });
   }
 
-  /** Adds a durable timer, in milliseconds. */
+  /** Adds a durable timer, for milliseconds or a `Temporal.Duration`. */
   sleep(
     name: string,
     waitMs: Duration<Given<Seen, Results, Context>>,
@@ -296,12 +317,13 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   #add(step: StepDefinition): Saga<Input, Any, Context, Seen, Any> {
     const { name, formerName } = step;
     const stored = formerName === undefined ? step : { ...step, name: formerName, currentName: name };
-    return new Saga(this.name, this.schema, [...this.steps, stored]);
+    return new Saga(this.name, this.schema, [...this.steps, stored], this.group);
   }
 }
 
 /**
- * Starts the definition of a saga. `schema` is any Standard Schema, and validates the input.
+ * Starts the definition of a saga. `schema` is any Standard Schema, and validates the input. `group` names
+ * the tenant of an input, by which sagas are listed.
  *
  * @example
  * const trip = defineSaga('trip', z.object({ id: z.string() }))
@@ -311,8 +333,14 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
 export function defineSaga<Input = unknown, IsDated = unknown>(
   name: string,
   schema?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated },
+  options: { readonly group?: GroupFunction<Arriving<Input, IsDated>> | undefined } = {},
 ): Saga<Input, Record<never, never>, ServiceContext, Arriving<Input, IsDated>> {
-  return new Saga(name, schema, []);
+  checkOptions(`The saga ${name}`, options, { group: true } satisfies KnownOptions<typeof options>);
+  const { group } = options;
+  if (group !== undefined && typeof group !== 'function')
+    throw new HoldfastError('invalid_argument', `The group of ${name} must be a function of its input.`);
+
+  return new Saga(name, schema, [], group);
 }
 
 /**
@@ -334,7 +362,7 @@ export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
       | ParticipantCallOptions<{ readonly input: Arriving<Input, IsDated> }>
     )[];
   },
-): TransactionDefinition<Input, Record<never, never>> {
+): TransactionDefinition<Input, Record<never, never>, unknown, Arriving<Input, IsDated>> {
   checkOptions(`The transaction ${name}`, options, {
     input: true,
     participants: participantOptions,
@@ -344,41 +372,6 @@ export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
     const call = typeof each === 'string' ? { service: each } : each;
     return { action: name, ...call, name: call.service, kind: 'participant' };
   });
-  check(name, steps);
+  checkTransactionSteps(name, steps);
   return { name, kind: '2pc', schema: options.input, steps };
-}
-
-function check(name: string, steps: readonly StepDefinition[]): void {
-  const refuse = (problem: string): never => {
-    throw new HoldfastError('invalid_argument', `The transaction ${name} ${problem}.`);
-  };
-  const names = steps.map((step) => step.name);
-  const currentNames = steps.flatMap(({ currentName }) => currentName ?? []);
-  const twice = [...names, ...currentNames].find((each, index, all) => all.indexOf(each) !== index);
-  if (twice !== undefined) refuse(`has two steps named ${twice}`);
-
-  for (const each of [name, ...names, ...currentNames, ...steps.map(({ action }) => action ?? name)]) {
-    if (!/^[\w.-]{1,100}$/.test(each)) refuse(`has the name "${each}": use letters, digits, _, . and -`);
-  }
-  if (steps.length > limits.stepsMax) refuse(`has more than ${limits.stepsMax} steps`);
-  const pivot = steps.findIndex((step) => step.pivot === true);
-  for (const [index, step] of steps.entries()) {
-    const about = `has a step ${step.name} that`;
-    if ((step.kind === 'step' || step.kind === 'local') && typeof step.run !== 'function') {
-      refuse(`${about} has no run function`);
-    }
-    if (step.kind === 'remote' && typeof step.service !== 'string') refuse(`${about} names no service`);
-    if (step.pivot === true && index !== pivot) refuse('has two pivots');
-    if (step.pivot === true && step.when !== undefined)
-      refuse(`${about} is the pivot and cannot be skipped`);
-    if (pivot >= 0 && index >= pivot && step.compensate !== undefined) {
-      refuse(`${about} is not before the pivot, so its compensation would never run`);
-    }
-    if (![step.backoffMs, step.backoffMsMax].every((ms = 1) => Number.isSafeInteger(ms) && ms >= 1))
-      refuse(`${about} needs whole numbers of 1 or more for backoffMs and backoffMsMax`);
-    for (const option of ['attemptsMax', 'timeoutMs'] as const) {
-      if (!((step[option] ?? 1) >= 1))
-        refuse(`${about} has ${option} ${step[option]}: it must be 1 or more`);
-    }
-  }
 }

@@ -27,6 +27,7 @@ export {
   type TransactionDefinitions,
 } from './coordinator/open.ts';
 export type { WaitOptions } from './coordinator/outcomes.ts';
+export type { FoundSaga } from './coordinator/reader.ts';
 export type { ChildrenProgress, TransactionDetails, TransactionStatus } from './coordinator/status.ts';
 export { type Failure, type StepState, type TransactionState, transactionStates } from './core/record.ts';
 export {

@@ -7,6 +7,7 @@ export {
   defineTransactionRoute,
   defineTwoPhaseCommit,
   type Failure,
+  type FoundSaga,
   type Guard,
   type NotedTransaction,
   type NotedVotes,

@@ -11,6 +11,26 @@ export function transactionTablePrefix(service: string): string {
   return `holdfast_${name.replace(/\W/g, '_')}`;
 }
 
+/**
+ * The columns by which an application lists its sagas. 0.12.0 and earlier releases do not write them: their new
+ * rows have an empty `name`, and their updates leave `listed`, the version that `signal` describes, behind.
+ * `grp` is empty for a saga without a group.
+ */
+const listColumnsSql = (table: string): string[] => [
+  ...[
+    "name TEXT NOT NULL DEFAULT ''",
+    "grp TEXT NOT NULL DEFAULT ''",
+    'signal TEXT',
+    'listed BIGINT NOT NULL DEFAULT 0',
+  ].map((column) => `ALTER TABLE ${table} ADD COLUMN ${column}`),
+  `CREATE INDEX ${table}_list ON ${table} (name, state, grp, created, id)`,
+  `CREATE INDEX ${table}_signal ON ${table} (name, signal, grp, created, id) WHERE ${hasCurrentSignalSql}`,
+  `CREATE INDEX ${table}_stale ON ${table} (name, grp, created, id) WHERE ${mayHaveStaleSignalSql}`,
+];
+
+export const hasCurrentSignalSql = 'signal IS NOT NULL AND listed = version';
+export const mayHaveStaleSignalSql = "state = 'waiting' AND listed <> version";
+
 /** `data` is the whole record as JSON. The other columns repeat what queries need. */
 export const coordinatorMigrations = (prefix: string): Migrations => [
   [
@@ -23,6 +43,7 @@ export const coordinatorMigrations = (prefix: string): Migrations => [
     `CREATE INDEX ${prefix}_log_stuck ON ${prefix}_log (created) WHERE state = 'stuck'`,
     `CREATE TABLE ${prefix}_log_identity (one INTEGER PRIMARY KEY, id TEXT NOT NULL)`,
   ],
+  listColumnsSql(`${prefix}_log`),
 ];
 
 /**
@@ -39,6 +60,7 @@ export const childSagaMigrations = (prefix: string): Migrations => [
     `CREATE TABLE ${prefix}_families (id TEXT PRIMARY KEY, key TEXT NOT NULL, data TEXT NOT NULL)`,
     `CREATE INDEX ${prefix}_families_key ON ${prefix}_families (key)`,
   ],
+  listColumnsSql(`${prefix}__child_log`),
 ];
 
 /** `due` is when the participant next queries the coordinator about the transaction. */

@@ -1,4 +1,9 @@
-import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
+import {
+  type JobDetails,
+  type JobsStatus,
+  jobsPath,
+  type KeyedScheduleDetails,
+} from '../../application/jobs/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
 import {
   type CliCommandHandler,
@@ -20,12 +25,12 @@ import {
 } from './services.ts';
 
 const usage =
-  'Use: jobs ls [service [name]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
+  'Use: jobs ls [service [name [key]]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
   'run <service> <name> [payload], or resume <service> <schedule>';
 
 /** The minimum and maximum number of arguments of each action. */
 const arities = new Map(
-  Object.entries({ ls: [0, 2], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3], resume: [2, 2] }),
+  Object.entries({ ls: [0, 3], show: [2, 2], retry: [2, 3], cancel: [2, 3], run: [2, 3], resume: [2, 2] }),
 );
 
 /** The command `holdfast jobs ls|show|retry|cancel|run|resume`. */
@@ -55,6 +60,13 @@ async function act(
   const [action, service = '', target, detail] = args;
   const post = <Response>(path: string, body: object) =>
     request<Response>(service, `${jobsPath}/${path}`, body);
+  if (action === 'ls' && detail !== undefined) {
+    const query = new URLSearchParams({ name: String(target), key: detail });
+    const found = await request<KeyedScheduleDetails>(service, `${jobsPath}/schedule?${query}`);
+    const { nextMs, lastMs, payload, ...rest } = found;
+    const times = { next: formatIsoTime(nextMs), last: lastMs && formatIsoTime(lastMs) };
+    return [found, linesOfFacts({ ...rest, ...times, payload: JSON.stringify(payload) })];
+  }
   if (action === 'ls') {
     const jobs = await post<JobDetails[]>('list', { name: target });
     if (jobs.length === 0) return [jobs, [`There are no jobs of ${target}.`]];
@@ -67,15 +79,14 @@ async function act(
     const job = await post<JobDetails>('show', { id: target });
     const { enqueuedAtMs, dueAtMs, attempts, traceId, payload, ...rest } = job;
     const times = { enqueued: formatIsoTime(enqueuedAtMs), due: formatIsoTime(dueAtMs) };
-    const facts = Object.entries({
+    const facts = {
       ...rest,
       ...times,
       failures: attempts,
       trace: traceId,
       payload: JSON.stringify(payload),
-    });
-    const known = facts.filter(([, value]) => value !== undefined);
-    return [job, known.map(([label, value]) => withoutControlCharacters(`${label.padEnd(9)} ${value}`))];
+    };
+    return [job, linesOfFacts(facts)];
   }
   if (action === 'run') {
     const result = await post<{ id: string }>('run', { name: target, payload: payloadIn(detail) });
@@ -87,6 +98,11 @@ async function act(
   }
   const result = await post<{ count: number }>(String(action), { id: target, name: detail });
   return [result, [`${action === 'retry' ? 'Retrying' : 'Cancelled'} ${plural(result.count, 'job')}.`]];
+}
+
+function linesOfFacts(facts: object): string[] {
+  const known = Object.entries(facts).filter(([, value]) => value !== undefined);
+  return known.map(([label, value]) => withoutControlCharacters(`${label.padEnd(9)} ${value}`));
 }
 
 function payloadIn(text: string | undefined): unknown {
@@ -112,9 +128,13 @@ function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: T
       ...[delayed, due, running, retrying, dead, due === 0 ? '-' : `${Math.round(ageMs / 1_000)} s`],
     ],
   );
-  const schedules = queues.flatMap(({ service, name, schedule, nextMs = 0 }) =>
-    schedule === undefined ? [] : [[service, name, schedule, formatIsoTime(nextMs)]],
-  );
+  const schedules = queues.flatMap(({ service, name, schedule, nextMs = 0, keyedSchedules }) => {
+    if (keyedSchedules === undefined)
+      return schedule === undefined ? [] : [[service, name, schedule, formatIsoTime(nextMs)]];
+
+    const times = `${plural(keyedSchedules.count, 'schedule')} by key`;
+    return [[service, name, times, formatIsoTime(keyedSchedules.nextMs)]];
+  });
   const clockWaits = queues
     .filter(({ isWaitingForClock }) => isWaitingForClock)
     .flatMap(({ service, name }) => [

@@ -7,6 +7,7 @@ import {
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
+import { storedGroupOf } from '../coordinator/groups.ts';
 import { randomHexId, type TransactionLog } from '../coordinator/log.ts';
 import {
   markTransactionInput,
@@ -107,14 +108,20 @@ export class ChildSagaStepRunner {
     family: ChildSagaFamily,
     last?: TransactionRecord,
   ): Promise<SagaStepOutcome | SagaTreeChange> {
-    const { context, log, parent, evaluate } = this.#parts;
+    const { context, log, parent, plan, evaluate } = this.#parts;
     const children = await evaluate(() => this.#nextChildren(family, last));
     if (!Array.isArray(children)) return children;
     if (children.length === 0 && last !== undefined) return { type: 'done', ...resultOfChildSaga(last) };
 
     const firstIds: string[] = [];
     for (const portion of splitIntoBatches(children, limits.batchLengthMax)) {
-      const rows = portion.map((record) => ({ id: record.id, key: rootSagaIdOf(parent), record }));
+      const groups = await Promise.all(portion.map((record) => storedGroupOf(plan.saga, record)));
+      const rows = portion.map((record, n) => ({
+        id: record.id,
+        key: rootSagaIdOf(parent),
+        group: groups[n] ?? '',
+        record,
+      }));
       await log.children.insert(bookkeeping(context.database), rows);
       firstIds.push((portion[0] as TransactionRecord).id);
     }

@@ -18,7 +18,12 @@ import {
 import { limits } from '../limits.ts';
 import { childSagaMigrations, coordinatorMigrations, transactionTablePrefix } from '../schema.ts';
 import { isTransactionId } from '../wire.ts';
-import { idInListSql, type TransactionLogQueryExecutor, TransactionRecordTable } from './table.ts';
+import {
+  idInListSql,
+  type NewTransactionRow,
+  type TransactionLogQueryExecutor,
+  TransactionRecordTable,
+} from './table.ts';
 
 /**
  * Changes a mutable copy (draft) of a transaction record, or throws to leave the record as it is. It may be
@@ -50,7 +55,8 @@ export class TransactionLog {
    */
   readonly children: TransactionRecordTable;
   readonly familiesTable: string;
-  readonly #tables: readonly TransactionRecordTable[];
+  /** The tables of records that exist. */
+  readonly tables: readonly TransactionRecordTable[];
   readonly #database: Database<AnyTables>;
   readonly #plain: TransactionLogQueryExecutor;
   readonly #host: Host;
@@ -74,14 +80,14 @@ export class TransactionLog {
     this.roots = new TransactionRecordTable(database, host.clock, `${prefix}_log`);
     this.children = new TransactionRecordTable(database, host.clock, `${prefix}__child_log`);
     this.familiesTable = `${prefix}_families`;
-    this.#tables = hasChildren ? [this.roots, this.children] : [this.roots];
+    this.tables = hasChildren ? [this.roots, this.children] : [this.roots];
     this.#database = database;
     this.#plain = bookkeeping(database);
     this.#host = host;
   }
 
   get hasChildren(): boolean {
-    return this.#tables.includes(this.children);
+    return this.tables.includes(this.children);
   }
 
   tableOf({ parent }: TransactionRecord): TransactionRecordTable {
@@ -89,9 +95,9 @@ export class TransactionLog {
   }
 
   /** Stores a new record and returns it, or returns the earlier one with the same key. */
-  async create(record: TransactionRecord, key: string | null, tx?: Queryable): Promise<TransactionRecord> {
+  async create(row: NewTransactionRow, tx?: Queryable): Promise<TransactionRecord> {
     const { roots } = this;
-    const row = { id: record.id, key, record };
+    const { key, record } = row;
 
     for (;;) {
       const isNew = tx
@@ -144,13 +150,13 @@ export class TransactionLog {
   }
 
   async find(ids: readonly string[], tx?: Queryable): Promise<TransactionRecord[]> {
-    return ids.length === 0 ? [] : this.#select(this.#tables, idInListSql(ids), ids, tx);
+    return ids.length === 0 ? [] : this.#select(this.tables, idInListSql(ids), ids, tx);
   }
 
   /** Returns some of the transactions whose ids begin with these hexadecimal digits. */
   async findByIdPrefix(prefix: string): Promise<TransactionRecord[]> {
     if (isTransactionId(prefix)) return this.find([prefix]);
-    return this.#select(this.#tables, 'id LIKE ? LIMIT ?', [`${prefix}%`, limits.listLengthMax]);
+    return this.#select(this.tables, 'id LIKE ? LIMIT ?', [`${prefix}%`, limits.listLengthMax]);
   }
 
   async findByKey(key: string | null, tx?: Queryable): Promise<TransactionRecord | undefined> {
@@ -160,7 +166,7 @@ export class TransactionLog {
 
   async due(untilMs: number, count: number): Promise<TransactionRecord[]> {
     const values = [Math.floor(untilMs), count];
-    const records = await this.#select(this.#tables, 'due <= ? ORDER BY due LIMIT ?', values);
+    const records = await this.#select(this.tables, 'due <= ? ORDER BY due LIMIT ?', values);
     return records.sort((a, b) => Number(a.dueMs) - Number(b.dueMs)).slice(0, count);
   }
 
@@ -171,7 +177,7 @@ export class TransactionLog {
       return this.#select([this.roots], `state = ? ${newest}`, [state, count]);
     }
 
-    const stuck = await this.#select(this.#tables, `state = 'stuck' ${newest}`, [count]);
+    const stuck = await this.#select(this.tables, `state = 'stuck' ${newest}`, [count]);
     if (state === 'stuck') return stuck.slice(0, count);
 
     const stuckIds = new Set(stuck.map(({ id }) => id));
@@ -193,13 +199,13 @@ export class TransactionLog {
     if (this.isSqlite) return false;
 
     const tryLockSql = 'SELECT pg_try_advisory_xact_lock(?) AS free';
-    const [lock] = await this.#query<{ free: boolean }>(tryLockSql, [lockOf(id)]);
+    const [lock] = await this.query<{ free: boolean }>(tryLockSql, [lockOf(id)]);
     return lock?.free === false;
   }
 
   async countStuck(): Promise<number> {
-    const counts = this.#tables.map(({ name }) => `(SELECT COUNT(*) FROM ${name} WHERE state = 'stuck')`);
-    const [row] = await this.#query<{ count: number }>(`SELECT ${counts.join(' + ')} AS count`, []);
+    const counts = this.tables.map(({ name }) => `(SELECT COUNT(*) FROM ${name} WHERE state = 'stuck')`);
+    const [row] = await this.query<{ count: number }>(`SELECT ${counts.join(' + ')} AS count`, []);
     return row?.count ?? 0;
   }
 
@@ -210,18 +216,18 @@ export class TransactionLog {
     const count = limits.removalsMax;
 
     // Checks with a read first, so that an idle coordinator makes no database writes.
-    if ((await this.#query(oldest, [cutoff, 1])).length === 0) return false;
+    if ((await this.query(oldest, [cutoff, 1])).length === 0) return false;
 
     // A root saga is deleted last, because its children are found through it.
     for (const table of this.hasChildren ? [this.children.name, this.familiesTable] : []) {
       const some = `SELECT id FROM ${table} WHERE key IN (${oldest}) LIMIT ?`;
       const text = `DELETE FROM ${table} WHERE id IN (${some}) RETURNING 1`;
-      if ((await this.#query(text, [cutoff, count, count])).length > 0) return true;
+      if ((await this.query(text, [cutoff, count, count])).length > 0) return true;
     }
 
     const isChildless = `AND NOT EXISTS (SELECT 1 FROM ${this.children.name} WHERE key = root.id)`;
     const text = `DELETE FROM ${this.roots.name} AS root WHERE id IN (${oldest})`;
-    await this.#query(this.hasChildren ? `${text} ${isChildless}` : text, [cutoff, count]);
+    await this.query(this.hasChildren ? `${text} ${isChildless}` : text, [cutoff, count]);
     return true;
   }
 
@@ -246,7 +252,7 @@ export class TransactionLog {
     return records;
   }
 
-  #query<Row>(text: string, values: readonly unknown[]): Promise<Row[]> {
+  query<Row>(text: string, values: readonly unknown[]): Promise<Row[]> {
     return this.roots.query(this.#plain, text, values);
   }
 }

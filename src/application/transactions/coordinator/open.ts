@@ -34,9 +34,10 @@ export type TransactionClients<Definitions> = {
   readonly [Key in keyof Definitions]: Definitions[Key] extends TransactionDefinition<
     infer Input,
     infer Results,
-    infer Signals
+    infer Signals,
+    infer Seen
   >
-    ? TransactionClient<Input, Results, Signals>
+    ? TransactionClient<Input, Results, Signals, Seen>
     : never;
 };
 

@@ -1,5 +1,5 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
+import { HoldfastError, millisecondsOf } from '../../../foundation/std/index.ts';
 import { retryAfterMsOf, retryDelayMs } from '../../background/index.ts';
 import type { StepDefinition } from '../define.ts';
 import { transactionApiMisuseError } from '../errors.ts';
@@ -24,10 +24,11 @@ export function stepRetryPauseMs(
 
 /** Returns when a step that sleeps or waits for a signal ends, or null for never. */
 export function stepWaitEndMs({ name, waitMs }: StepDefinition, given: object, host: Host): number | null {
-  const delayMs = typeof waitMs === 'function' ? waitMs(given) : waitMs;
+  const span = typeof waitMs === 'function' ? waitMs(given) : waitMs;
+  const delayMs = span && millisecondsOf(`The wait of the step ${name}`, span, 'internal');
   if (typeof delayMs !== 'number' || Number.isNaN(delayMs)) {
     throw transactionApiMisuseError(
-      `The step ${name} must wait for a number of milliseconds, not ${delayMs}.`,
+      `The step ${name} must wait for a number of milliseconds, not ${delayMs}. A Temporal.Duration works too.`,
     );
   }
 

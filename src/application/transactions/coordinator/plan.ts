@@ -159,6 +159,17 @@ export async function stepContextOf(
   return contextWith(plan, record, step, { input, results: await stepResultsOf(plan.definition, record) });
 }
 
+/** The input as the saga's next step would get it, with the defaults that a later release has added. */
+export async function currentInputOf(
+  definition: TransactionDefinition,
+  record: TransactionRecord,
+): Promise<unknown> {
+  const stored = withSchemaDefaults(definition.schema, transactionInputOf(record));
+  const input = await decodeOutput(definition.schema, cloneJson(stored));
+  markTransactionInput(definition, record, input);
+  return input;
+}
+
 export interface SagaInputAndResults {
   readonly input: unknown;
   readonly results: Record<string, unknown>;

@@ -13,6 +13,7 @@ import { currentSagaStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { recoveryPollOptions } from '../timing.ts';
+import { SagaListBackfill } from './backfill.ts';
 import { logTransactionChange } from './messages.ts';
 import { claimTransaction } from './plan.ts';
 import { TransactionLeaseLostError, TransactionRun, type TransactionRunDependencies } from './run.ts';
@@ -83,6 +84,7 @@ export class TransactionScheduler {
       recoveryPollOptions(limits.pollMs, limits.idlePollMs),
       (intervalMs) => this.#poll(intervalMs),
     );
+    const backfill = new SagaListBackfill(context, log, options.definitions);
     this.#maintenance = new BackgroundPoller(
       context,
       recoveryPollOptions(limits.maintenanceMs, limits.idleMaintenanceMs),
@@ -93,6 +95,7 @@ export class TransactionScheduler {
         if (await log.removeFinished(context.host.clock.wallMs() - retentionMs)) {
           this.#maintenance.within(limits.pollMs);
         }
+        await this.#backfill(backfill);
       },
     );
 
@@ -181,6 +184,13 @@ export class TransactionScheduler {
     this.#maintenance.close();
 
     while (this.#runs.size > 0) await Promise.all(Array.from(this.#runs.values(), ({ ended }) => ended));
+  }
+
+  /** Works for half of the time at most, so that a large log does not keep the database busy. */
+  async #backfill(backfill: SagaListBackfill): Promise<void> {
+    const { clock } = this.#options.context.host;
+    const startMs = clock.nowMs();
+    if (await backfill.advance()) this.#maintenance.within(clock.nowMs() - startMs);
   }
 
   #noteWork(): void {

@@ -11,7 +11,7 @@ import {
   withPlaceholdersOf,
 } from '../../../storage/database/index.ts';
 import { RowBatcher } from '../../background/index.ts';
-import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
+import { awaitedSignalOf, type TransactionRecord, transactionStateOf } from '../core/record.ts';
 
 /** The platform's access to the database, or to an open transaction on it. */
 export type TransactionLogQueryExecutor = Kysely<AnyTables>;
@@ -19,10 +19,12 @@ export type TransactionLogQueryExecutor = Kysely<AnyTables>;
 export interface NewTransactionRow {
   readonly id: string;
   readonly key: string | null;
+  /** Empty if the saga has no group, or gets it later from its stored input. */
+  readonly group: string;
   readonly record: TransactionRecord;
 }
 
-const insertedColumns = 'key, created, id, version, state, due, finished, data';
+const insertedColumns = 'key, created, name, grp, id, version, state, due, finished, data, signal, listed';
 const isNextVersion = 'stored.version = excluded.version - 1';
 const notNullViolation = '23502';
 
@@ -65,8 +67,15 @@ export class TransactionRecordTable {
   /** Inserts the rows whose id and idempotency key are both new, and returns their ids. */
   insert(executor: TransactionLogQueryExecutor, rows: readonly NewTransactionRow[]): Promise<Set<string>> {
     const text = `INSERT INTO ${this.name} (${insertedColumns})
-      VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
-    const values = rows.flatMap(({ key, record }) => [key, record.createdMs, ...columnsOf(record)]);
+      VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
+    const values = rows.flatMap(({ key, group, record }) => [
+      key,
+      record.createdMs,
+      record.name,
+      group,
+      ...columnsOf(record),
+      record.version,
+    ]);
     return this.#writtenIds(executor, text, values);
   }
 
@@ -79,9 +88,9 @@ export class TransactionRecordTable {
     records: readonly TransactionRecord[],
   ): Promise<Set<string>> {
     const number = this.#system === 'sqlite' ? '?' : '?::bigint';
-    const row = `(?,${number},?,${number},${number},?)`;
-    const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
-      UPDATE ${this.name} SET version = v, state = s, due = d, finished = f, data = j
+    const row = `(?,${number},?,${number},${number},?,?)`;
+    const text = `WITH new (i, v, s, d, f, j, g) AS (VALUES ${records.map(() => row).join(',')})
+      UPDATE ${this.name} SET version = v, state = s, due = d, finished = f, data = j, signal = g, listed = v
       FROM new WHERE id = i AND version = v - 1 RETURNING id`;
     return this.#writtenIds(executor, text, records.flatMap(columnsOf));
   }
@@ -92,7 +101,7 @@ export class TransactionRecordTable {
    */
   async updateWithin(tx: TransactionLogQueryExecutor, record: TransactionRecord): Promise<boolean> {
     const text = `${this.#upsertSql('excluded.version')} WHERE ${isNextVersion} RETURNING created`;
-    const [row] = await this.query<{ created: number }>(tx, text, columnsOf(record));
+    const [row] = await this.query<{ created: number }>(tx, text, [...columnsOf(record), record.version]);
 
     const wasInserted = row?.created === -1;
     if (wasInserted)
@@ -106,7 +115,7 @@ export class TransactionRecordTable {
    * missing, it divides by zero.
    */
   async updateOrFail(tx: Queryable, record: TransactionRecord): Promise<void> {
-    await this.#updateOrFail.run(tx, columnsOf(record));
+    await this.#updateOrFail.run(tx, [...columnsOf(record), record.version]);
   }
 
   isVersionConflict(error: unknown): boolean {
@@ -129,9 +138,9 @@ export class TransactionRecordTable {
    * Builds the upsert statement. If it inserts a row instead of updating one, that row has -1 in `created`.
    */
   #upsertSql(version: string): string {
-    return `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, ?,?,?,?,?,?)
+    return `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, '', '', ?,?,?,?,?,?,?,?)
       ON CONFLICT (id) DO UPDATE SET version = ${version}, state = excluded.state, due = excluded.due,
-        finished = excluded.finished, data = excluded.data`;
+        finished = excluded.finished, data = excluded.data, signal = excluded.signal, listed = excluded.listed`;
   }
 
   async #writtenIds(
@@ -149,5 +158,13 @@ export const idInListSql = (ids: readonly string[]): string => `id IN (${ids.map
 
 function columnsOf(record: TransactionRecord): unknown[] {
   const { id, version, dueMs, finishedMs = null } = record;
-  return [id, version, transactionStateOf(record), dueMs, finishedMs, JSON.stringify(record)];
+  return [
+    id,
+    version,
+    transactionStateOf(record),
+    dueMs,
+    finishedMs,
+    JSON.stringify(record),
+    awaitedSignalOf(record) ?? null,
+  ];
 }

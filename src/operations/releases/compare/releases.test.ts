@@ -210,7 +210,13 @@ describe('a saga', () => {
   compares(
     (order) => ({ sagas: { order } }),
     [
-      ['gains a step and a default', paying(), paying({ a: text.default('') }).sleep('rest', 1)],
+      ['gains a default', paying(), paying({ a: text.default('') })],
+      [
+        'gains a step',
+        paying(),
+        paying().waitFor('ok'),
+        /^warning step:shop.order.ok .* in flight will skip it/,
+      ],
       ['tightens a rule that is not checked again', paying({ a: text }), paying({ a: z.email() })],
       ['gains a required field', paying(), paying({ a: text }), /^breaking saga:shop.order input.a/],
       [
@@ -218,6 +224,7 @@ describe('a saga', () => {
         paying(),
         saga().step('bill', { run }),
         /step:shop.order.pay .* formerName: 'pay'/,
+        /^warning step:shop.order.bill/,
       ],
       ['has a step with a former name', paying(), saga().step('bill', { run, formerName: 'pay' })],
       ['has a step of another kind', paying(), saga().local('pay', { run }), /from step to local/],
@@ -227,6 +234,7 @@ describe('a saga', () => {
         parentOf(paying()),
         parentOf(saga().sleep('rest', 1)),
         /step:shop.order.pay/,
+        /^warning step:shop.order.rest/,
       ],
       [
         'repeats a child',
@@ -246,6 +254,7 @@ describe('a saga', () => {
         fanOut(),
         fanOut({ saga: defineSaga('other').sleep('rest', 1) }).child('two', { saga: paying() }),
         /^breaking step:shop.all.one It runs other in place of order/,
+        /^warning step:shop.all.two/,
       ],
       ['has a remote step with a former name', remote(), remote({ formerName: 'pay' }, 'bill')],
       [

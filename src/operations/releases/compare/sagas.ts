@@ -39,7 +39,7 @@ export function compareDeclaredSagas(
 function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): ReleaseChange[] {
   const added = addedEntries(before.steps, after.steps);
 
-  return Object.entries(before.steps).flatMap(([name, old]) => {
+  const changes = Object.entries(before.steps).flatMap(([name, old]) => {
     const id = `step:${saga}.${name}`;
     const current = getOwnRecordValue(after.steps, name);
     if (current !== undefined) return compareStep(id, old, current);
@@ -53,7 +53,17 @@ function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): 
       successors.length > 0 ? rename + keep : keep,
     );
   });
+
+  return [...changes, ...added.map(([name]) => describeAddedStep(`step:${saga}.${name}`))];
 }
+
+/** A saga's steps are fixed when it starts. */
+const describeAddedStep = (id: string): ReleaseChange =>
+  warningReleaseChange(
+    id,
+    'It is new, so the sagas in flight will skip it, and their later steps get no result from it.',
+    'If they need it, let them finish first, or do its work in a step that they still have.',
+  );
 
 function compareStep(id: string, old: DeclaredSagaStep, current: DeclaredSagaStep): ReleaseChange[] {
   const replacement = describeReplacement(old, current);

@@ -7,6 +7,7 @@ import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { ScrollableTable } from '../parts/table.tsx';
 import { UnknownServices } from '../parts/unknown-services.tsx';
+import { KeyedSchedules } from './keyed-schedules.tsx';
 
 /** The queues, schedules and dead letters of every service. */
 export function JobsScreen() {
@@ -25,6 +26,10 @@ export function JobsScreen() {
         <section key={status.service} className="replicas">
           <h2>{status.service}</h2>
           <Queues {...status} />
+          {status.queues.map(
+            ({ name, keyedSchedules }) =>
+              keyedSchedules && <KeyedSchedules key={name} service={status.service} name={name} />,
+          )}
           {status.deadLetters.length > 0 && <DeadLetters {...status} />}
         </section>
       ))}
@@ -44,7 +49,7 @@ function Queues({ service, queues }: Status) {
       aria-label={`Queues of ${service}`}
       columns={['Name', 'Delayed', 'Due', 'Running', 'Retrying', 'Dead', 'Age', 'Next run']}
     >
-      {queues.map(({ name, hasHandler, schedule, nextMs, ...queue }) => (
+      {queues.map(({ name, hasHandler, schedule, nextMs, keyedSchedules, ...queue }) => (
         <tr key={name}>
           <th scope="row">{hasHandler ? name : `${name} (no handler)`}</th>
           <td>{formatCount(queue.delayed)}</td>
@@ -53,9 +58,14 @@ function Queues({ service, queues }: Status) {
           <td>{formatCount(queue.retrying)}</td>
           <td data-bad={queue.dead > 0 || undefined}>{formatCount(queue.dead)}</td>
           <td>{queue.due === 0 ? '–' : formatDuration(queue.ageMs)}</td>
-          {nextMs === undefined ? (
-            <td>–</td>
-          ) : (
+          {keyedSchedules !== undefined && (
+            <td>
+              {formatDateAndTime(keyedSchedules.nextMs)}, {formatCount(keyedSchedules.count)} by key{' '}
+              {queue.isWaitingForClock && <strong>waits for the clock</strong>}
+            </td>
+          )}
+          {(keyedSchedules ?? nextMs) === undefined && <td>–</td>}
+          {nextMs !== undefined && (
             <td>
               {formatDateAndTime(nextMs)} <code>{schedule}</code>{' '}
               {queue.isWaitingForClock && <strong>waits for the clock </strong>}
