@@ -94,13 +94,14 @@ const method = [
   `does. Producers wait while over ${backlogMax} jobs have not started.`,
 ];
 
-async function withLoad<T>(
+export async function withLoad<T>(
   name: string,
   measure: (load: ReturnType<typeof loadOn>) => Promise<T>,
+  candidates = jobQueueCandidates,
 ): Promise<T> {
   const started = { count: 0, atMs: 0 };
   const candidate = await must(
-    jobQueueCandidates[name],
+    candidates[name],
     name,
   )(() => {
     started.count += 1;

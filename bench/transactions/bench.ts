@@ -87,9 +87,11 @@ async function compare(
 ): Promise<ThroughputSummaryRow[]> {
   const names = Object.keys(subjects);
   try {
-    for (const subject of Object.values(subjects)) await measure(subject);
+    for (const subject of Object.values(subjects)) await measureWorkflows(subject);
     return throughputSummaryRows(
-      await runBenchmarkRounds(names, rounds, (name) => measure(subjects[name] as WorkflowEngineCandidate)),
+      await runBenchmarkRounds(names, rounds, (name) =>
+        measureWorkflows(subjects[name] as WorkflowEngineCandidate),
+      ),
       names[0] as string,
     );
   } finally {
@@ -100,7 +102,7 @@ async function compare(
 export const machineCpuBusyMs = (): number =>
   cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
 
-async function measure(subject: WorkflowEngineCandidate): Promise<ThroughputSample> {
+export async function measureWorkflows(subject: WorkflowEngineCandidate): Promise<ThroughputSample> {
   const startMs = performance.now();
   const busyBeforeMs = machineCpuBusyMs();
   let done = 0;

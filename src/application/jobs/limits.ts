@@ -17,8 +17,6 @@ export const limits = {
    * them in parallel with claiming its next jobs.
    */
   parallelOutcomesMin: 100,
-  /** The maximum number of job groups (tenants) that a worker claims jobs from at once. */
-  claimedGroupsMax: 50,
 
   /** The defaults of a handler. 25 attempts take about 13 hours. */
   attemptsMax: 25,

@@ -210,9 +210,9 @@ export class KeyedScheduleFiring {
 
 /** A due schedule that another transaction has locked is left to the next poll. */
 async function nextWakeMs(query: RunSql, name: string, nowMs: number): Promise<number> {
-  const [next] = await query<{ wake: number | null }>(
-    `SELECT min(wake) AS wake FROM holdfast_job_schedules
-      WHERE service = :service AND name = :name AND wake > :nowMs`,
+  const [next] = await query<{ wake: number }>(
+    `SELECT wake FROM holdfast_job_schedules
+      WHERE service = :service AND name = :name AND wake > :nowMs ORDER BY wake LIMIT 1`,
     { name, nowMs },
   );
   return next?.wake ?? Number.POSITIVE_INFINITY;

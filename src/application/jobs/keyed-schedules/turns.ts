@@ -7,7 +7,10 @@ import { limits } from '../limits.ts';
 import type { JobRow } from '../schema.ts';
 import type { JobStore, RunSql } from '../store.ts';
 
-/** The runs of the schedule with this key, as `run`. The condition is that of their index. */
+/**
+ * The runs of the schedule with this key, as `run`. The condition is that of their index. Use it in a subquery
+ * for each key: given a list of keys, PostgreSQL may filter all runs of the job type.
+ */
 export const runsOfKeySql = (key: string): string =>
   `holdfast_jobs AS run WHERE run.service = :service AND run.name = :name
     AND run.schedule_key = ${key} AND run.state <> 'dead'`;
@@ -29,14 +32,19 @@ export async function parkRunsOutOfTurn<Claimed extends Run>(
 
   await store.forbidTableScans(query);
   await store.lockQueue(query, name);
-  const unfinished = await unfinishedRunsByKey(store, query, name, serial);
 
-  const claimedIds = new Set(serial.map(({ id }) => id));
-  const isOutOfTurn = (run: Run): boolean =>
-    (unfinished.get(run.schedule_key) ?? []).some(
-      (other) => isEarlier(other, run) || (other.state === 'running' && !claimedIds.has(other.id)),
-    );
-  const ids = serial.filter(isOutOfTurn).map(({ id }) => id);
+  // A run's turn has not come if an earlier one is unfinished, or if one outside this claim is running.
+  const rows = Map.groupBy(serial, ({ schedule_key }) => schedule_key)
+    .values()
+    .flatMap((runs) => runs.map((run) => [run.id, run.schedule_key, run.scheduled, runs.length]));
+  const given = store.givenRows({ job_id: 'TEXT', own_key: 'TEXT', due_ms: 'BIGINT', claimed: 'BIGINT' });
+  const outOfTurn = await query<{ job_id: string }>(
+    `SELECT job_id FROM ${given} WHERE (
+      SELECT count(*) FILTER (WHERE scheduled < due_ms) > 0 OR count(*) FILTER (WHERE state = 'running') > claimed
+        FROM ${runsOfKeySql('own_key')} AND ${unfinishedRunSql})`,
+    { name, rows: JSON.stringify([...rows]) },
+  );
+  const ids = outOfTurn.map(({ job_id }) => job_id);
   if (ids.length === 0) return claimed;
 
   await query(
@@ -59,12 +67,15 @@ export async function wakeNextRuns(
 
   await store.forbidTableScans(query);
   await store.lockQueue(query, name);
-  const unfinished = await unfinishedRunsByKey(store, query, name, ended);
 
-  const ids = [...unfinished.values()].flatMap((runs) => {
-    const parked = runs.filter(({ state }) => state === 'delayed');
-    return parked.find((run) => !parked.some((other) => isEarlier(other, run)))?.id ?? [];
-  });
+  // With `state = 'delayed'`, the planner might search all delayed jobs for each key.
+  const parked = "is_parked = 1 AND state NOT IN ('ready', 'suspect', 'running')";
+  const next = await query<{ id: string | null }>(
+    `SELECT (SELECT id FROM ${runsOfKeySql('own_key')} AND ${parked} ORDER BY scheduled LIMIT 1) AS id
+      FROM ${store.givenRows({ own_key: 'TEXT' })}`,
+    { name, rows: JSON.stringify(ended.map(({ schedule_key }) => [schedule_key])) },
+  );
+  const ids = next.flatMap(({ id }) => id ?? []);
   if (ids.length === 0) return;
 
   // Waiting for a row could deadlock with a claim that has locked it, and waits for the queue's lock.
@@ -74,21 +85,4 @@ export async function wakeNextRuns(
     `UPDATE holdfast_jobs SET state = 'ready', due = created WHERE ${store.atRowLocations(free)}`,
     { ids },
   );
-}
-
-const isEarlier = (a: Run, b: Run): boolean => Number(a.scheduled) < Number(b.scheduled);
-
-async function unfinishedRunsByKey(
-  store: JobStore,
-  query: RunSql,
-  name: string,
-  runs: readonly Run[],
-): Promise<Map<string | null, (Run & Pick<JobRow, 'state'>)[]>> {
-  const rows = await query<Run & Pick<JobRow, 'state'>>(
-    `SELECT id, schedule_key, scheduled, is_serial, state FROM holdfast_jobs AS run
-      WHERE service = :service AND name = :name AND schedule_key ${store.inList('keys')}
-        AND state <> 'dead' AND ${unfinishedRunSql}`,
-    { name, keys: [...new Set(runs.map(({ schedule_key }) => schedule_key))] },
-  );
-  return Map.groupBy(rows, ({ schedule_key }) => schedule_key);
 }

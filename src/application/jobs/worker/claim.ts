@@ -50,8 +50,8 @@ export async function promoteDueJobs(
   if (mayHaveMore) return nowMs;
 
   // A due job that another transaction has locked is left to the next poll.
-  const selectNext = `SELECT min(due) AS due FROM ${jobsInStateSql('delayed')} AND due > :nowMs`;
-  const [next] = await query<{ due: number | null }>(selectNext, { name, nowMs });
+  const selectNext = `SELECT due FROM ${jobsInStateSql('delayed')} AND due > :nowMs ORDER BY due LIMIT 1`;
+  const [next] = await query<{ due: number }>(selectNext, { name, nowMs });
   return next?.due ?? Number.POSITIVE_INFINITY;
 }
 
@@ -125,10 +125,10 @@ async function take(
   const isDue = '(due <= :nowMs OR due = created)';
   const first = (condition: string, limit: string): string =>
     `SELECT ${store.rowLocation} AS place FROM ${jobsInStateSql('ready')} AND ${isDue} ${condition}
-      ORDER BY grp, rank, due, id LIMIT :${limit} ${store.skipLocked}`;
+      ORDER BY grp, rank, due, id LIMIT ${limit} ${store.skipLocked}`;
 
   if (plan.type?.group === undefined) {
-    const jobs = await start(first('', 'count'), { count });
+    const jobs = await start(first('', ':count'), { count });
     return { jobs, hasMore: jobs.length === count };
   }
 
@@ -136,15 +136,21 @@ async function take(
   if (groups.length === 0) return { jobs: [], hasMore: false };
 
   const countPerGroup = Math.floor(count / groups.length);
-  const values: Record<string, unknown> = {};
-  const selects = groups.map((group, n) => {
+  const shares = groups.map((group) => {
     const freeInGroup = groupConcurrency - (running.get(group) ?? 0);
-    values[`group${n}`] = group;
-    values[`count${n}`] = Math.min(countPerGroup, freeInGroup);
-    return `SELECT place FROM (${first(`AND grp = :group${n}`, `count${n}`)}) AS part`;
+    return [group, Math.min(countPerGroup, freeInGroup)];
   });
 
-  const jobs = await start(selects.join(' UNION ALL '), values);
+  // SQLite has no LATERAL, and its LIMIT cannot refer to a column.
+  const given = store.givenRows({ own_group: 'TEXT', share: 'INTEGER' });
+  const firstInGroup = (limit: string): string => first('AND grp = own_group', limit);
+  const select = store.isSqlite
+    ? `SELECT part.value FROM ${given},
+        json_each((SELECT json_group_array(place) FROM (${firstInGroup(':countPerGroup')}))) AS part
+        WHERE part.key < share`
+    : `SELECT place FROM ${given}, LATERAL (${firstInGroup('share')}) AS part`;
+
+  const jobs = await start(select, { rows: JSON.stringify(shares), countPerGroup });
   return { jobs, hasMore: jobs.length > 0, lastGroup: groups.at(-1) };
 }
 
@@ -154,17 +160,19 @@ async function nextGroups(
   request: JobClaimRequest,
   full: ReadonlySet<string>,
 ): Promise<string[]> {
-  const { plan, afterGroup } = request;
-  const wanted = Math.min(request.count, limits.claimedGroupsMax);
+  const { plan, afterGroup, count: wanted } = request;
   const groups = new Set<string>();
+
+  // With `min(grp)` and outdated statistics, PostgreSQL would read all ready jobs for each group.
+  const firstGroup = (condition: string): string =>
+    `(SELECT grp FROM ${jobsInStateSql('ready')} ${condition} ORDER BY grp LIMIT 1)`;
 
   // The search begins after the group that was served last, and then wraps around to the start.
   const starts = afterGroup === undefined ? [''] : ['AND grp > :afterGroup', ''];
   for (const from of starts) {
     const rows = await query<{ grp: string }>(
-      `WITH RECURSIVE turns (turn) AS (SELECT (SELECT min(grp) FROM ${jobsInStateSql('ready')} ${from})
-        UNION ALL SELECT (SELECT min(grp) FROM ${jobsInStateSql('ready')} AND grp > turn)
-        FROM turns WHERE turn IS NOT NULL)
+      `WITH RECURSIVE turns (turn) AS (SELECT ${firstGroup(from)}
+        UNION ALL SELECT ${firstGroup('AND grp > turn')} FROM turns WHERE turn IS NOT NULL)
       SELECT turn AS grp FROM turns WHERE turn IS NOT NULL LIMIT :count`,
       { name: plan.name, afterGroup, count: wanted + full.size },
     );
