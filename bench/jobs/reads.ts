@@ -13,7 +13,7 @@ import { median } from '../measure/rounds.ts';
 const smallCount = 1_000;
 const largeCount = Number(process.env.HOLDFAST_BENCH_ROWS ?? 1_000_000);
 const rowsPerStatement = 20_000;
-const rounds = 100;
+const rounds = 50;
 
 const Export = defineJob('export', z.int(), { group: (n) => n, result: z.int(), keepMs: 86_400_000 });
 const refund = defineSaga('refund', z.int(), { group: (n) => n }).waitFor('approval');

@@ -49,6 +49,25 @@ export const jobsMutants: readonly JobsMutant[] = [
   },
 ];
 
+export const keyedScheduleMutants: readonly JobsMutant[] = [
+  {
+    name: 'change-drops-due',
+    bug: 'a change of the payload starts the wait anew',
+    file: 'keyed-schedules/writer.ts',
+    from: 'const before = stored.next <= nowMs ? await this.#firing.fireOne(query, name, key) : stored;',
+    to: 'const before = { ...stored, next: wanted.next };',
+    foundBy: /Each due time once/,
+  },
+  {
+    name: 'runs-outlive-schedule',
+    bug: 'unschedule leaves the runs that are waiting',
+    file: 'keyed-schedules/writer.ts',
+    from: "await cancelJobs(this.#store, query, 'schedule_key', keyed);",
+    to: '',
+    foundBy: /Removal/,
+  },
+];
+
 /** Makes a dynamic import static, because the mutated copy is deleted as soon as it is loaded. */
 const eager = (file: string, path: string, name: string): SourceTextReplacement[] => [
   { file, from: `await import('${path}')`, to: name },

@@ -4,7 +4,8 @@ import * as library from 'holdfast/jobs';
 import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
 import { z } from 'zod';
-import { jobsMutants, loadMutatedJobsLibrary } from './mutants.ts';
+import { keyedSchedulesScenario } from './keyed-scenario.ts';
+import { jobsMutants, keyedScheduleMutants, loadMutatedJobsLibrary } from './mutants.ts';
 import { jobsScenario } from './scenario.ts';
 
 const seeds = inject('isFull') ? 1_000 : 300;
@@ -17,6 +18,16 @@ it.each(jobsMutants)('finds the planted bug: $bug', async (mutant) => {
 
 it.each(firstSeeds)(`jobs take effect once in ${seeds} seeds from %i`, async (seed) => {
   const { faults } = await simulate({ ...jobsScenario(library), seed, seeds });
+  expect(Object.keys(faults)).toEqual(expect.arrayContaining(['crash', 'pause', 'clock', 'commit']));
+});
+
+it.each(keyedScheduleMutants)('finds the planted bug of keyed schedules: $bug', async (mutant) => {
+  const run = simulate({ ...keyedSchedulesScenario(loadMutatedJobsLibrary(mutant)), seeds: 500 });
+  await expect(run).rejects.toMatchObject({ cause: { message: expect.stringMatching(mutant.foundBy) } });
+});
+
+it(`each due time of a keyed schedule takes effect once in ${seeds} seeds`, async () => {
+  const { faults } = await simulate({ ...keyedSchedulesScenario(library), seeds });
   expect(Object.keys(faults)).toEqual(expect.arrayContaining(['crash', 'pause', 'clock', 'commit']));
 });
 

@@ -83,7 +83,8 @@ export class PageRequest<Row> {
     // A named group replaces that of the cursor, so no cursor leads out of it.
     const order = group === undefined ? this.#order : this.#order.slice(1);
     const columns = order.map(([column]) => column);
-    const after = order.map(([column, type]) => `CAST(:after_${column} AS ${type})`);
+    // With a CAST, SQLite would seek by the first column only.
+    const after = columns.map((column) => `:after_${column}`);
 
     const inGroup = group === undefined ? '' : 'AND grp = :group';
     const beyond = position

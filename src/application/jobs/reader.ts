@@ -28,8 +28,9 @@ type StoredState = JobRow['state'] | JobOutcomeRow['state'];
 
 const shared = `${keptJobColumns.join()}, state, error`;
 const selectJobs = `SELECT ${shared}, progress, CAST(NULL AS TEXT) AS result, CAST(NULL AS BIGINT) AS finished`;
+// The sum keeps the query planner from choosing the index of `expires`.
 const selectOutcomes = `SELECT ${shared}, CAST(NULL AS TEXT) AS progress, result, finished
-  FROM holdfast_job_outcomes WHERE service = :service AND name = :name AND expires > :nowMs`;
+  FROM holdfast_job_outcomes WHERE service = :service AND name = :name AND expires + 0 > :nowMs`;
 const selectSchedules = `SELECT key, grp, payload, timing, next
   FROM holdfast_job_schedules WHERE service = :service AND name = :name`;
 

@@ -29,7 +29,8 @@ const listColumnsSql = (table: string): string[] => [
 ];
 
 export const hasCurrentSignalSql = 'signal IS NOT NULL AND listed = version';
-export const mayHaveStaleSignalSql = "state = 'waiting' AND listed <> version";
+/** The concatenation keeps SQLite from choosing the index of all sagas by state. */
+export const mayHaveStaleSignalSql = "state || '' = 'waiting' AND listed <> version";
 
 /** `data` is the whole record as JSON. The other columns repeat what queries need. */
 export const coordinatorMigrations = (prefix: string): Migrations => [

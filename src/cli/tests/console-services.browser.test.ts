@@ -12,7 +12,8 @@ const mail = `
   import { z } from '${import.meta.resolve('zod')}';
   const Send = defineJob('send', z.string());
   const effect = (job) => Promise.reject(new Error('no ' + job.payload));
-  export default withJobs({ name: 'mail', errorBody: ({ message }) => ({ detail: message }) }, {
+  const http = (_, { database }) => database.schedule(Send, 'wishes', { key: 'org:7', cron: '0 0 2 1 *' });
+  export default withJobs({ name: 'mail', errorBody: ({ message }) => ({ detail: message }), http }, {
     jobs: { send: { on: Send, attemptsMax: 1, effect } },
     schedules: { yearly: { cron: '0 0 1 1 *', handle: (_, { tx }) => tx.enqueue(Send, 'news') } },
   });`;
@@ -137,6 +138,24 @@ it('the console and the command line show queues and dead letters, and act on th
   expect(runs).toHaveLength(1);
   await dead.getByRole('button', { name: 'Discard' }).click();
   await dead.waitFor({ state: 'detached' });
+});
+
+it('the console and the command line count keyed schedules, and find one', async () => {
+  expect(await folder.output('jobs', 'ls')).toMatch(/send +1 schedule by key +\d+-01-02T00/);
+  expect(await folder.output('jobs', 'ls', 'mail', 'send', 'org:7')).toMatch(
+    /schedule +0 0 2 1 \* \(UTC\).*payload +"wishes"/s,
+  );
+
+  const page = await openScreen('Jobs');
+  await page.getByRole('row', { name: /send.*1 by key/ }).waitFor();
+  const find = async (key: string, shown: string): Promise<void> => {
+    await page.getByLabel('Key of a schedule of send').fill(key);
+    await page.getByRole('button', { name: 'Find', exact: true }).click();
+    await page.getByText(shown).waitFor();
+  };
+  await find('org:8', 'mail has no schedule of send with the key org:8.');
+  await find('org:7', '0 0 2 1 * (UTC)');
+  await page.screenshot({ path: '/tmp/hf/s150/jobs.png' });
 });
 
 it('Jobs gives the reason of a service with its own error format, and names a stopped one', async () => {

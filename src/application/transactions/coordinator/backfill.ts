@@ -81,7 +81,7 @@ export class SagaListBackfill {
     const range = `${table} ${name} ${state}`;
     const rows = await this.#log.query<Row>(
       `SELECT created, id, data FROM ${table} WHERE name = ? AND state = ? AND grp = ''
-        AND (created, id) > (CAST(? AS BIGINT), ?) ORDER BY created, id LIMIT ${limits.batchLengthMax}`,
+        AND (created, id) > (?, ?) ORDER BY created, id LIMIT ${limits.batchLengthMax}`,
       [name, state, ...(this.#positions.get(range) ?? [-1, ''])],
     );
 

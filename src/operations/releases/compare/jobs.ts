@@ -44,6 +44,15 @@ export function compareDeclaredQueues(
         writer: current.payload,
         reader: old.payload,
       }),
+      ...(old.result === undefined
+        ? []
+        : compareValueSchemas({
+            id,
+            flow: 'keptResult',
+            name: 'result',
+            writer: old.result,
+            reader: current.result,
+          })),
     ];
   });
 }

@@ -189,13 +189,20 @@ describe('an event', () => {
 });
 
 describe('a job', () => {
-  const build = ({ name = 'remind', payload = text, formerName }) => ({
-    jobs: { job: { on: defineJob(name, payload, { formerName }), handle } },
+  const build = ({ name = 'remind', payload = text, ...options }) => ({
+    jobs: { job: { on: defineJob(name, payload, options), handle } },
   });
   compares(build, [
     ['is renamed', {}, { name: 'nudge' }, /^breaking job:shop.remind .* formerName: 'remind'/],
     ['states its former name', {}, { name: 'nudge', formerName: 'remind' }],
     ['changes its payload', {}, { payload: z.boolean() }, /stored payload may be a string/, /new payload/],
+    ['begins to keep a result', {}, { result: text, keepMs: 1 }],
+    [
+      'changes its result',
+      { result: text, keepMs: 1 },
+      { result: z.int(), keepMs: 1 },
+      /^breaking job:shop.remind .*a kept outcome/,
+    ],
   ]);
 });
 

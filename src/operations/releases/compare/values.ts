@@ -73,6 +73,12 @@ const flows = {
     severities: { absent: 'breaking', type: 'breaking', value: 'breaking' },
     remedies: { absent: optionalField, other: keepOldForm },
   },
+  keptResult: {
+    writer: 'a kept outcome',
+    reader: 'the new release',
+    severities: { absent: 'breaking', type: 'breaking', value: 'breaking' },
+    remedies: { absent: optionalField, other: keepOldForm },
+  },
 } satisfies Record<string, Flow>;
 
 export interface ValueSchemaComparison {

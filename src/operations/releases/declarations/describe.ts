@@ -32,7 +32,11 @@ export async function extractServiceDeclarations(definition: Definition): Promis
   ]);
   const queues = planQueues(definition).map((plan) => [
     plan.name,
-    { kind: plan.type ? 'job' : 'schedule', payload: describeSchema(plan.type?.payload, 'input') },
+    {
+      kind: plan.type ? 'job' : 'schedule',
+      payload: describeSchema(plan.type?.payload, 'input'),
+      result: describeSchema(plan.type?.result, 'output'),
+    },
   ]);
 
   return {

@@ -41,6 +41,7 @@ export interface DeclaredConsumer {
 export interface DeclaredQueue {
   readonly kind: 'job' | 'schedule';
   readonly payload: DeclaredSchema;
+  readonly result?: DeclaredSchema;
 }
 
 export interface DeclaredSagaStep {
