@@ -28,22 +28,30 @@ type StoredState = JobRow['state'] | JobOutcomeRow['state'];
 
 const shared = `${keptJobColumns.join()}, state, error`;
 const selectJobs = `SELECT ${shared}, progress, CAST(NULL AS TEXT) AS result, CAST(NULL AS BIGINT) AS finished`;
-// The sum keeps the query planner from choosing the index of `expires`.
 const selectOutcomes = `SELECT ${shared}, CAST(NULL AS TEXT) AS progress, result, finished
-  FROM holdfast_job_outcomes WHERE service = :service AND name = :name AND expires + 0 > :nowMs`;
+  FROM holdfast_job_outcomes`;
+
+// `+ 0` and `|| ''` keep a query planner with poor statistics from choosing an index for these conditions.
+const isKept = 'expires + 0 > :nowMs';
+const byId = "id = :key AND service || '' = :service AND name || '' = :name";
+
 const selectSchedules = `SELECT key, grp, payload, timing, next
   FROM holdfast_job_schedules WHERE service = :service AND name = :name`;
 
 const inStates = (...states: JobRow['state'][]): string[] =>
   states.map((state) => `${selectJobs} FROM ${jobsInStateSql(state)}`);
 
+const keptAs = (state: JobOutcomeRow['state']): string[] => [
+  `${selectOutcomes} WHERE service = :service AND name = :name AND state = '${state}' AND ${isKept}`,
+];
+
 /** Running and suspect jobs have no index in this order, because there are few of them. */
 const selectsByState: Readonly<Record<JobState, readonly string[]>> = {
   waiting: inStates('delayed', 'ready', 'suspect'),
   running: inStates('running'),
-  done: [`${selectOutcomes} AND state = 'done'`],
+  done: keptAs('done'),
   dead: inStates('dead'),
-  cancelled: [`${selectOutcomes} AND state = 'cancelled'`],
+  cancelled: keptAs('cancelled'),
 };
 
 /** A job keeps its position when it starts and when it ends. Only a later due time moves it. */
@@ -63,8 +71,8 @@ export class JobReader {
 
   async findJob(id: string, scope: GroupScope = {}): Promise<FoundJob | { readonly state: 'unknown' }> {
     // One statement reads one snapshot, so a job that ends meanwhile is in one of the two tables.
-    const text = `${selectJobs} FROM holdfast_jobs WHERE id = :key AND service = :service AND name = :name
-      UNION ALL ${selectOutcomes} AND id = :key`;
+    const text = `${selectJobs} FROM holdfast_jobs WHERE ${byId}
+      UNION ALL ${selectOutcomes} WHERE ${byId} AND ${isKept}`;
     const row = await this.#findInScope<FoundRow>('findJob', text, id, scope);
     return row === undefined ? { state: 'unknown' } : this.#jobOf(row);
   }

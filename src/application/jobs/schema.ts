@@ -137,9 +137,15 @@ const keyedScheduleTableSql = (text: string, queue: string): string[] => [
   `CREATE TABLE holdfast_job_schedules (${queue}, key ${text} NOT NULL, grp ${text} NOT NULL,
     payload TEXT NOT NULL, timing TEXT NOT NULL, next BIGINT NOT NULL, fired BIGINT, wake BIGINT NOT NULL,
     computed BIGINT NOT NULL, PRIMARY KEY (service, name, key))`,
-  'CREATE INDEX holdfast_job_schedules_wake ON holdfast_job_schedules (service, name, wake)',
   'CREATE INDEX holdfast_job_schedules_list ON holdfast_job_schedules (service, name, grp, key)',
-  'CREATE INDEX holdfast_job_schedules_computed ON holdfast_job_schedules (service, name, computed)',
+  // These conditions always hold. They keep the indexes from other queries, for which PostgreSQL would choose
+  // them while it has no statistics.
+  ...['wake', 'computed'].map(
+    (
+      time,
+    ) => `CREATE INDEX holdfast_job_schedules_${time} ON holdfast_job_schedules (service, name, ${time})
+      WHERE ${time} <> 0`,
+  ),
 ];
 
 const outcomeTableSql = (text: string, queue: string): string[] => [

@@ -4,7 +4,7 @@ import { scheduleTextOf } from './due-times.ts';
 import { limits } from './limits.ts';
 import type { ResolvedQueueConfig } from './options.ts';
 import type { JobRow, KeyedScheduleRow } from './schema.ts';
-import { type JobStore, jobsInStateSql } from './store.ts';
+import { type JobStore, jobsInStateSql, schedulesByTimeSql } from './store.ts';
 import type { JobDetails, KeyedScheduleDetails, QueueStatus } from './wire.ts';
 
 /** The sort order of each state's index, so that the query planner uses the index. */
@@ -36,7 +36,7 @@ type KeyedScheduleCounts = ReadonlyMap<string, QueueStatus['keyedSchedules']>;
 
 /** Counts on request only, because an idle instance must cost the same with any number of schedules. */
 export async function countKeyedSchedules(store: JobStore): Promise<KeyedScheduleCounts> {
-  const ofQueue = 'holdfast_job_schedules WHERE service = :service AND name = queue.name';
+  const ofQueue = schedulesByTimeSql('wake', 'queue.name');
   const rows = await store.query<{ name: string; count: number; next: number }>(
     `SELECT name, (SELECT count(*) FROM ${ofQueue}) AS count,
       (SELECT min(next) FROM (SELECT next FROM ${ofQueue} ORDER BY wake LIMIT ${limits.batchMax})

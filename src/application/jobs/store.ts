@@ -203,3 +203,7 @@ export interface JobQueueRow {
 /** The jobs of the queue `:name` in one state. The state is a literal, so that its index applies. */
 export const jobsInStateSql = (state: string, name = ':name'): string =>
   `holdfast_jobs WHERE service = :service AND name = ${name} AND state = '${state}'`;
+
+/** The keyed schedules of the job type `:name`, with the condition of the index of one of their times. */
+export const schedulesByTimeSql = (time: 'wake' | 'computed', name = ':name'): string =>
+  `holdfast_job_schedules WHERE service = :service AND name = ${name} AND ${time} <> 0`;

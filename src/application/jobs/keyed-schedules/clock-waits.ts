@@ -5,14 +5,14 @@
 import { liesTooFarAhead } from '../due-runs.ts';
 import { limits } from '../limits.ts';
 import type { KeyedScheduleRow } from '../schema.ts';
-import type { JobStore } from '../store.ts';
+import { type JobStore, schedulesByTimeSql } from '../store.ts';
 import type { ScheduleTimings } from './timings.ts';
 
 type Row = Pick<KeyedScheduleRow, 'key' | 'timing' | 'next'>;
 
 const selectFromFuture = (count: number): string =>
-  `SELECT key, timing, next FROM holdfast_job_schedules
-    WHERE service = :service AND name = :name AND computed > :aheadMs ORDER BY computed DESC LIMIT ${count}`;
+  `SELECT key, timing, next FROM ${schedulesByTimeSql('computed')}
+    AND computed > :aheadMs ORDER BY computed DESC LIMIT ${count}`;
 
 /** Returns the next due time of a schedule of this job type that waits for the clock, if it finds one. */
 export async function findClockWait(

@@ -8,7 +8,7 @@ import { type DueRuns, dueRunsOf, missedUntilMsOf } from '../due-runs.ts';
 import type { JobEnqueuer } from '../enqueue.ts';
 import { limits } from '../limits.ts';
 import type { KeyedScheduleRow } from '../schema.ts';
-import type { JobQueueRow, JobStore, RunSql } from '../store.ts';
+import { type JobQueueRow, type JobStore, type RunSql, schedulesByTimeSql } from '../store.ts';
 import { storedErrorTextOf } from '../stored-values.ts';
 import { ScheduleTimings } from './timings.ts';
 import { runsOfKeySql, unfinishedRunSql } from './turns.ts';
@@ -50,7 +50,7 @@ export class KeyedScheduleFiring {
       const nowMs = store.nowMs();
       const missedUntilMs = this.#missedUntilMs(queue, nowMs);
 
-      const due = `AND wake <= :nowMs ORDER BY wake LIMIT ${limits.batchMax} ${store.skipLocked}`;
+      const due = `AND wake <> 0 AND wake <= :nowMs ORDER BY wake LIMIT ${limits.batchMax} ${store.skipLocked}`;
       const rows = await query<DueRow>(this.#selectSql(due), { name, nowMs });
       const planned = await this.#fire(query, name, rows, { nowMs, missedUntilMs });
 
@@ -211,8 +211,7 @@ export class KeyedScheduleFiring {
 /** A due schedule that another transaction has locked is left to the next poll. */
 async function nextWakeMs(query: RunSql, name: string, nowMs: number): Promise<number> {
   const [next] = await query<{ wake: number }>(
-    `SELECT wake FROM holdfast_job_schedules
-      WHERE service = :service AND name = :name AND wake > :nowMs ORDER BY wake LIMIT 1`,
+    `SELECT wake FROM ${schedulesByTimeSql('wake')} AND wake > :nowMs ORDER BY wake LIMIT 1`,
     { name, nowMs },
   );
   return next?.wake ?? Number.POSITIVE_INFINITY;

@@ -1,4 +1,4 @@
-import { type JobStore, jobsInStateSql } from '../store.ts';
+import { type JobStore, jobsInStateSql, schedulesByTimeSql } from '../store.ts';
 
 export interface QueuePollSnapshot {
   /**
@@ -35,8 +35,8 @@ export async function readQueuePollSnapshot(
   const rows = await store.query<{ kind: string; name: string; number: number | null }>(
     `${first('ready', 'grp, rank, due, id')} UNION ALL ${first('suspect', 'due')}
       UNION ALL ${first('delayed', 'due')}
-      UNION ALL SELECT 'scheduled', value, (SELECT wake FROM holdfast_job_schedules
-        WHERE service = :service AND name = value ORDER BY wake LIMIT 1) FROM ${queues}
+      UNION ALL SELECT 'scheduled', value,
+        (SELECT wake FROM ${schedulesByTimeSql('wake', 'value')} ORDER BY wake LIMIT 1) FROM ${queues}
       UNION ALL SELECT DISTINCT 'owner', owner, 0 FROM ${running}
       UNION ALL SELECT 'owned', id, 0 FROM ${running} AND owner = :member
       UNION ALL SELECT 'contested', name || ' ' || schedule, 0 FROM holdfast_job_queues
