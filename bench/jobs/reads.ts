@@ -43,8 +43,8 @@ export async function benchBackgroundReads(): Promise<void> {
 
   const method = [
     '`npm run bench -- background-reads`, with PostgreSQL at 127.0.0.1:5432. The jobs (delayed and dead),',
-    'the outcomes, the schedules and the sagas each have that many rows, in four groups. A page has 50 items.',
-    `Medians of ${rounds} reads, in turns. The tables are not analyzed first.`,
+    'the outcomes, the schedules and the sagas each have that many rows, in four groups.',
+    `A page has 50 items. Medians of ${rounds} reads, in turns. The tables are not analyzed first.`,
   ];
   writeBenchmarkReport('background-reads', [
     ...sections,
@@ -104,10 +104,11 @@ async function openFilled(
   };
 }
 
-/** Writes the rows in SQL, because a million sagas would take minutes to start. Nothing in them becomes due. */
+/** Writes the rows in SQL, because a million sagas would take minutes to start. None becomes due. */
 async function addRows(database: Database<AnyTables>, first: number, end: number): Promise<void> {
   const laterMs = Date.now() + 86_400_000;
-  const numbers = `WITH RECURSIVE numbers (n) AS (SELECT ${first} UNION ALL SELECT n + 1 FROM numbers WHERE n + 1 < ${end})`;
+  const numbers = `WITH RECURSIVE numbers (n) AS
+    (SELECT ${first} UNION ALL SELECT n + 1 FROM numbers WHERE n + 1 < ${end})`;
   const text = 'CAST(n AS TEXT)';
   const group = 'CAST(n % 4 AS TEXT)';
   const job = `${text}, 'desk', 'export', ${group}, 0, ${laterMs} + n, '1', 0, 0`;
@@ -115,7 +116,8 @@ async function addRows(database: Database<AnyTables>, first: number, end: number
 
   const inserts = [
     `holdfast_jobs (${jobColumns}) SELECT ${job}, CASE WHEN n % 3 = 0 THEN 'dead' ELSE 'delayed' END`,
-    `holdfast_job_outcomes (${jobColumns}, result, finished, expires) SELECT 'o' || ${job}, 'done', '1', 0, ${laterMs}`,
+    `holdfast_job_outcomes (${jobColumns}, result, finished, expires)
+      SELECT 'o' || ${job}, 'done', '1', 0, ${laterMs}`,
     `holdfast_job_schedules (service, name, key, grp, payload, timing, next, wake, computed)
       SELECT 'desk', 'export', ${text}, ${group}, '1', '{"cron":"0 8 * * *"}', ${laterMs}, ${laterMs}, 0`,
     `holdfast_desk_log (id, created, version, listed, state, name, grp, signal, data)

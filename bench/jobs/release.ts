@@ -61,7 +61,7 @@ export async function benchBackgroundAgainstRelease(): Promise<void> {
 
   const method = [
     '`BASELINE=<checkout> npm run bench -- background-release` gives both checkouts the load of the',
-    '[jobs](jobs.md) and [transactions](transactions.md) benchmarks in turns, on PostgreSQL at 127.0.0.1:5432.',
+    '[jobs](jobs.md) and [transactions](transactions.md) benchmarks in turns, on the local PostgreSQL.',
     `Each figure is the median of the ratios in ${rounds} rounds (\`HOLDFAST_BENCH_ROUNDS\`).`,
   ];
   const lowest = formatFigure(

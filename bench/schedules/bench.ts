@@ -47,7 +47,8 @@ const method = [
   'scheduler runs once, in a process of its own, where 64 callers create one daily schedule in each call.',
   "The handler is empty. Idle CPU and the heap are that process's, just before the due time, without the",
   'server. DBOS is idle after its first minute, in which it polls faster, and it delays each run by up to',
-  `10 s at random. A scheduler gets ${runMsMax / 1_000} s for its runs. Holdfast takes 1,000 jobs at once, and BullMQ 100.`,
+  `10 s at random. A scheduler gets ${runMsMax / 1_000} s for its runs.`,
+  'Holdfast takes 1,000 jobs at once, and BullMQ 100.',
   'In Holdfast each customer is a group. Holdfast and DBOS commit durably, and BullMQ is only as durable as',
   'that Redis is configured to be.',
 ];

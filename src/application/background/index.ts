@@ -16,3 +16,4 @@ export { type ListOrder, mergedPageSql, PageRequest, type PageSql, pageOptions }
 export { PermanentError } from './permanent-error.ts';
 export { BackgroundPoller } from './poller.ts';
 export { settlesWithin } from './settles.ts';
+export { epochMillisecondsOf, isDateOrInstant, millisecondsOf } from './times.ts';

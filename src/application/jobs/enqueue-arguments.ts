@@ -1,15 +1,10 @@
 /** Checks the arguments of `enqueue`, and turns them into the columns of a job's row. */
 
 import { describeFieldProblems, type EncodedPayload } from '../../foundation/schema/index.ts';
-import {
-  checkOptions,
-  epochMillisecondsOf,
-  type KnownOptions,
-  millisecondsOf,
-} from '../../foundation/std/index.ts';
+import { checkOptions, type KnownOptions } from '../../foundation/std/index.ts';
 import { currentTraceparent } from '../../network/calls/serving/index.ts';
 import type { EnqueueOptions } from '../../storage/database/index.ts';
-import { storedKeyOf } from '../background/index.ts';
+import { epochMillisecondsOf, millisecondsOf, storedKeyOf } from '../background/index.ts';
 import { jobApiMisuseError } from './errors.ts';
 import type { EnqueueSettings, NewJob } from './insert.ts';
 import type { JobType } from './job.ts';

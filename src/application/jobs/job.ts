@@ -1,11 +1,6 @@
 import { isSchema, type OutputOf, type Schema } from '../../foundation/schema/index.ts';
-import {
-  checkOptions,
-  type KnownOptions,
-  millisecondsOf,
-  type TimeSpan,
-} from '../../foundation/std/index.ts';
-import { checkWholeNumber } from '../background/index.ts';
+import { checkOptions, type KnownOptions, type TimeSpan } from '../../foundation/std/index.ts';
+import { checkWholeNumber, millisecondsOf } from '../background/index.ts';
 import { refuse } from './errors.ts';
 import { limits } from './limits.ts';
 

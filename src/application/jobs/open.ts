@@ -11,8 +11,8 @@ import { jobTableOf } from './job-table.ts';
 import { KeyedScheduleFiring } from './keyed-schedules/firing.ts';
 import { KeyedScheduleWriter } from './keyed-schedules/writer.ts';
 import { limits } from './limits.ts';
-import { jobMetrics } from './metrics.ts';
-import { type AnyJobOptions, planQueues } from './options.ts';
+import { type JobMetrics, jobMetrics } from './metrics.ts';
+import { type AnyJobOptions, planQueues, type ResolvedQueueConfig } from './options.ts';
 import { ScheduleRunner } from './schedules.ts';
 import { queueStatus } from './status.ts';
 import { JobStore } from './store.ts';
@@ -48,23 +48,7 @@ export async function openJobRuntime(
   const worker = new JobWorker(plans, { store, scope, metrics, schedules, firing });
   const upkeep = jobUpkeepPoller(scope, store, firing.timings, () => worker.scheduledNames);
 
-  const countingBackoff = new IdleBackoff(host.clock, limits.metricsMs, limits.metricsIdleMs);
-  const counting: BackgroundPoller = new BackgroundPoller(
-    scope,
-    { intervalMs: limits.metricsLargeMs, status: 'jobs not counted' },
-    async () => {
-      // A failure is not logged here, because the database module logs outages.
-      const nowMs = Math.floor(host.clock.wallMs());
-      const before = metrics.queues;
-      metrics.queues = await queueStatus(store, plans, nowMs).catch(() => []);
-      if (!isDeepStrictEqual(metrics.queues, before)) countingBackoff.noteWork();
-
-      const isSmall = metrics.queues.every(
-        ({ delayed, due, dead }) => delayed + due + dead < limits.countLarge,
-      );
-      if (isSmall) counting.within(alignedPeriodMs(host.clock, countingBackoff.periodMs));
-    },
-  );
+  const { counting, countingBackoff } = jobCountingPoller(scope, store, plans, metrics);
 
   enqueuer.onCommit = (name, dueMs) => {
     worker.added(name, dueMs);
@@ -97,6 +81,34 @@ export async function openJobRuntime(
     },
     close,
   };
+}
+
+/** Counts the jobs for the gauges, less often while the counts are large or do not change. */
+function jobCountingPoller(
+  scope: ServiceContext,
+  store: JobStore,
+  plans: readonly ResolvedQueueConfig[],
+  metrics: JobMetrics,
+): { readonly counting: BackgroundPoller; readonly countingBackoff: IdleBackoff } {
+  const { host } = scope;
+  const countingBackoff = new IdleBackoff(host.clock, limits.metricsMs, limits.metricsIdleMs);
+  const counting: BackgroundPoller = new BackgroundPoller(
+    scope,
+    { intervalMs: limits.metricsLargeMs, status: 'jobs not counted' },
+    async () => {
+      // A failure is not logged here, because the database module logs outages.
+      const nowMs = Math.floor(host.clock.wallMs());
+      const before = metrics.queues;
+      metrics.queues = await queueStatus(store, plans, nowMs).catch(() => []);
+      if (!isDeepStrictEqual(metrics.queues, before)) countingBackoff.noteWork();
+
+      const isSmall = metrics.queues.every(
+        ({ delayed, due, dead }) => delayed + due + dead < limits.countLarge,
+      );
+      if (isSmall) counting.within(alignedPeriodMs(host.clock, countingBackoff.periodMs));
+    },
+  );
+  return { counting, countingBackoff };
 }
 
 /** Gives a script the job methods of a service's database, without a worker. */

@@ -27,7 +27,8 @@ type FoundRow = Omit<JobOutcomeRow, 'state'> & Pick<JobRow, 'progress'> & { read
 type StoredState = JobRow['state'] | JobOutcomeRow['state'];
 
 const shared = `${keptJobColumns.join()}, state, error`;
-const selectJobs = `SELECT ${shared}, progress, CAST(NULL AS TEXT) AS result, CAST(NULL AS BIGINT) AS finished`;
+const selectJobs = `SELECT ${shared}, progress,
+  CAST(NULL AS TEXT) AS result, CAST(NULL AS BIGINT) AS finished`;
 const selectOutcomes = `SELECT ${shared}, CAST(NULL AS TEXT) AS progress, result, finished
   FROM holdfast_job_outcomes`;
 

@@ -45,7 +45,7 @@ export function withJobs<Ons, Tables = AnyTables>(
   };
 }
 
-/** Lets a script enqueue, schedule and read jobs in the database of `service`. The running service finds the jobs. */
+/** Lets a script enqueue, schedule and read jobs in the database of `service`, which runs them. */
 export async function enableEnqueuing<Tables>(
   database: Database<Tables>,
   { service, jobs }: { readonly service: string; readonly jobs: readonly JobType[] },

@@ -1,4 +1,5 @@
-import { HoldfastError, millisecondsOf } from '../../foundation/std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { millisecondsOf } from '../background/index.ts';
 import type { StepDefinition } from './define.ts';
 import { limits } from './limits.ts';
 

@@ -12,9 +12,9 @@ export function transactionTablePrefix(service: string): string {
 }
 
 /**
- * The columns by which an application lists its sagas. 0.12.0 and earlier releases do not write them: their new
- * rows have an empty `name`, and their updates leave `listed`, the version that `signal` describes, behind.
- * `grp` is empty for a saga without a group.
+ * The columns by which an application lists its sagas. 0.12.0 and earlier releases do not write them:
+ * their new rows have an empty `name`, and their updates leave `listed` behind, the version that `signal`
+ * describes. `grp` is empty for a saga without a group.
  */
 const listColumnsSql = (table: string): string[] => [
   ...[

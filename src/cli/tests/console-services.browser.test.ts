@@ -155,7 +155,7 @@ it('the console and the command line count keyed schedules, and find one', async
   };
   await find('org:8', 'mail has no schedule of send with the key org:8.');
   await find('org:7', '0 0 2 1 * (UTC)');
-  await page.screenshot({ path: '/tmp/hf/s150/jobs.png' }); // TMP
+  expect(await barriersOf(page, 'light')).toEqual([]);
 });
 
 it('Jobs gives the reason of a service with its own error format, and names a stopped one', async () => {

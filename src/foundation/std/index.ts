@@ -53,11 +53,4 @@ export { Prng } from './prng.ts';
 export { type DetailsLog, sendableDetailsOf } from './public-details.ts';
 export { markAsFailure, throwIfFailure } from './returned-failure.ts';
 export { shellQuote } from './shell.ts';
-export { type TemporalValue, temporalTypeOf } from './temporal.ts';
-export {
-  epochMillisecondsOf,
-  isDateOrInstant,
-  millisecondsOf,
-  type PointInTime,
-  type TimeSpan,
-} from './times.ts';
+export { type PointInTime, type TemporalValue, type TimeSpan, temporalTypeOf } from './temporal.ts';

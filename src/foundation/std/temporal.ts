@@ -16,3 +16,9 @@ export function temporalTypeOf(value: unknown): string | undefined {
   const tag: unknown = Reflect.get(value, Symbol.toStringTag);
   return typeof tag === 'string' && tag.startsWith(tagPrefix) ? tag.slice(tagPrefix.length) : undefined;
 }
+
+/** Milliseconds, or a `Temporal.Duration` without months or years. A day is 24 hours, and a week 7 days. */
+export type TimeSpan = number | TemporalValue<'Duration'>;
+
+/** Milliseconds since the Unix epoch, a `Date` or a `Temporal.Instant`. */
+export type PointInTime = number | Date | TemporalValue<'Instant'>;

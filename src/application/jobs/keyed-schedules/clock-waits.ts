@@ -1,6 +1,6 @@
 /**
- * Like a declared schedule, a keyed one never moves its due time back by itself. Only a schedule whose due time
- * was computed in what is now the future can wait for the clock, and an index finds those.
+ * Like a declared schedule, a keyed one never moves its due time back by itself. Only a schedule whose
+ * due time was computed in what is now the future can wait for the clock, and an index finds those.
  */
 import { liesTooFarAhead } from '../due-runs.ts';
 import { limits } from '../limits.ts';

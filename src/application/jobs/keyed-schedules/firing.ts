@@ -50,7 +50,8 @@ export class KeyedScheduleFiring {
       const nowMs = store.nowMs();
       const missedUntilMs = this.#missedUntilMs(queue, nowMs);
 
-      const due = `AND wake <> 0 AND wake <= :nowMs ORDER BY wake LIMIT ${limits.batchMax} ${store.skipLocked}`;
+      const due = `AND wake <> 0 AND wake <= :nowMs ORDER BY wake
+        LIMIT ${limits.batchMax} ${store.skipLocked}`;
       const rows = await query<DueRow>(this.#selectSql(due), { name, nowMs });
       const planned = await this.#fire(query, name, rows, { nowMs, missedUntilMs });
 

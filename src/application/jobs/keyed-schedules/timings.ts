@@ -1,5 +1,6 @@
-import { checkOptions, type KnownOptions, millisecondsOf } from '../../../foundation/std/index.ts';
+import { checkOptions, type KnownOptions } from '../../../foundation/std/index.ts';
 import type { ScheduleOptions } from '../../../storage/database/index.ts';
+import { millisecondsOf } from '../../background/index.ts';
 import type { TimedSchedule } from '../due-runs.ts';
 import { type ScheduleDueTimes, scheduleDueTimesOf } from '../due-times.ts';
 import { refuse } from '../errors.ts';

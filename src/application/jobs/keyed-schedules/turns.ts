@@ -1,15 +1,16 @@
 /**
  * The runs of one keyed schedule take turns, unless its `overlap` is `allow`. A claim parks a run whose turn
  * has not come, as a delayed job, and the end of a run wakes the next one. Both hold the queue's lock, so
- * whichever commits second sees the first. A parked run that nobody wakes, as after a crash, becomes due again.
+ * whichever commits second sees the first. A parked run that nobody wakes, as after a crash, becomes
+ * due again.
  */
 import { limits } from '../limits.ts';
 import type { JobRow } from '../schema.ts';
 import type { JobStore, RunSql } from '../store.ts';
 
 /**
- * The runs of the schedule with this key, as `run`. The condition is that of their index. Use it in a subquery
- * for each key: given a list of keys, PostgreSQL may filter all runs of the job type.
+ * The runs of the schedule with this key, as `run`. The condition is that of their index. Use it in a
+ * subquery for each key: given a list of keys, PostgreSQL may filter all runs of the job type.
  */
 export const runsOfKeySql = (key: string): string =>
   `holdfast_jobs AS run WHERE run.service = :service AND run.name = :name
@@ -40,7 +41,8 @@ export async function parkRunsOutOfTurn<Claimed extends Run>(
   const given = store.givenRows({ job_id: 'TEXT', own_key: 'TEXT', due_ms: 'BIGINT', claimed: 'BIGINT' });
   const outOfTurn = await query<{ job_id: string }>(
     `SELECT job_id FROM ${given} WHERE (
-      SELECT count(*) FILTER (WHERE scheduled < due_ms) > 0 OR count(*) FILTER (WHERE state = 'running') > claimed
+      SELECT count(*) FILTER (WHERE scheduled < due_ms) > 0
+        OR count(*) FILTER (WHERE state = 'running') > claimed
         FROM ${runsOfKeySql('own_key')} AND ${unfinishedRunSql})`,
     { name, rows: JSON.stringify([...rows]) },
   );

@@ -99,7 +99,7 @@ export class SagaListBackfill {
     return Promise.all(records.map(async (record) => ({ record, group: await this.#groupOf(record) })));
   }
 
-  /** The version stays, so the saga's owner is not disturbed. If it has moved on, the signal counts as stale. */
+  /** The version stays, so the saga's owner is not disturbed. If it has moved on, the signal is stale. */
   async #store(table: string, changes: readonly ListColumns[]): Promise<void> {
     if (changes.length === 0) return;
 

@@ -14,7 +14,7 @@ export async function groupOf(
   return storedKeyOf(`The group of ${definition.name}`, definition.group(input as never));
 }
 
-/** Like `groupOf`, for a saga that cannot be refused any more. Its group stays empty if its input gives none. */
+/** Like `groupOf`, for a saga that cannot be refused any more. It is empty if the input gives none. */
 export const storedGroupOf = (
   definition: TransactionDefinition | undefined,
   record: TransactionRecord,

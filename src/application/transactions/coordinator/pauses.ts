@@ -1,6 +1,6 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { HoldfastError, millisecondsOf } from '../../../foundation/std/index.ts';
-import { retryAfterMsOf, retryDelayMs } from '../../background/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { millisecondsOf, retryAfterMsOf, retryDelayMs } from '../../background/index.ts';
 import type { StepDefinition } from '../define.ts';
 import { transactionApiMisuseError } from '../errors.ts';
 import { limits } from '../limits.ts';
@@ -28,7 +28,7 @@ export function stepWaitEndMs({ name, waitMs }: StepDefinition, given: object, h
   const delayMs = span && millisecondsOf(`The wait of the step ${name}`, span, 'internal');
   if (typeof delayMs !== 'number' || Number.isNaN(delayMs)) {
     throw transactionApiMisuseError(
-      `The step ${name} must wait for a number of milliseconds, not ${delayMs}. A Temporal.Duration works too.`,
+      `The step ${name} must wait for a number of milliseconds, not ${delayMs}. A Duration works too.`,
     );
   }
 

@@ -140,7 +140,8 @@ export class TransactionRecordTable {
   #upsertSql(version: string): string {
     return `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, '', '', ?,?,?,?,?,?,?,?)
       ON CONFLICT (id) DO UPDATE SET version = ${version}, state = excluded.state, due = excluded.due,
-        finished = excluded.finished, data = excluded.data, signal = excluded.signal, listed = excluded.listed`;
+        finished = excluded.finished, data = excluded.data,
+        signal = excluded.signal, listed = excluded.listed`;
   }
 
   async #writtenIds(

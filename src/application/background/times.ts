@@ -1,11 +1,10 @@
-import { type ErrorCode, HoldfastError } from './errors.ts';
-import { type TemporalValue, temporalTypeOf } from './temporal.ts';
-
-/** Milliseconds, or a `Temporal.Duration` without months or years. A day is 24 hours, and a week 7 days. */
-export type TimeSpan = number | TemporalValue<'Duration'>;
-
-/** Milliseconds since the Unix epoch, a `Date` or a `Temporal.Instant`. */
-export type PointInTime = number | Date | TemporalValue<'Instant'>;
+import {
+  type ErrorCode,
+  HoldfastError,
+  type PointInTime,
+  type TimeSpan,
+  temporalTypeOf,
+} from '../../foundation/std/index.ts';
 
 const msByUnit = {
   weeks: 7 * 86_400_000,
