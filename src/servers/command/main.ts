@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
-import { announcedHost, parseEnvironment } from '../../application/service/index.ts';
+import { announcedHost, parseEnvironment, reachableHostOf } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { InstanceState } from '../../network/calls/index.ts';
 import { type Announcement, createRegistryClient, newIncarnation } from '../../network/registry/index.ts';
@@ -57,7 +57,7 @@ async function monitor(): Promise<void> {
   let failures = 0;
   let hintAtMs = performance.now() + limits.hintAfterMs;
   for (;;) {
-    const failure = await checkHealth(env.host, port, path);
+    const failure = await checkHealth(reachableHostOf(env.host), port, path);
     if (state === 'draining') return;
     failures = failure === undefined ? 0 : failures + 1;
     if (failure === undefined && state !== 'ready') {
