@@ -46,12 +46,12 @@ async function upgradeBeneath(commit, flags) {
 
   const up = checkout.node(['src/cli/bin.mjs', 'up', ...flags]);
   await up.line(flags.includes('--watch') ? /Watching for changes/ : /All 7 are ready/, 0, 120_000);
-  checkout.removeSources();
-  checkout.copySources();
-
   const rows = async () => JSON.parse(await checkout.holdfast('ps', '--json'));
   const { port } = (await rows()).find(({ role, service }) => (role ?? service) === 'gateway');
   const isServed = async (path) => (await fetch(`http://127.0.0.1:${port}${path}`)).ok;
+
+  checkout.removeSources();
+  checkout.copySources();
   return { checkout, rows, isServed };
 }
 
