@@ -87,10 +87,14 @@ async function reach(user: EngineUser, point: FaultPoint): Promise<void> {
   await whileRunning(user);
 }
 
+/** The platform's lock of a saga's step names no table, and must not pass for the step's own statement. */
+const isPlatformStatement = ({ sql, bookkeeping }: Statement): boolean =>
+  bookkeeping !== undefined || sql.includes('holdfast_');
+
 /** What the database says about an application's statement that has just run in a trial. */
-function accessOf({ world, process, sqlite }: EngineUser, { sql }: Statement): TableAccess | undefined {
-  if (!world.isExplored || world.onPoint === undefined || sql.includes('holdfast_')) return undefined;
-  return sqlite?.accessOf(sql) ?? world.tableAccess.get(`${process.name} ${sql}`);
+function accessOf({ world, process, sqlite }: EngineUser, statement: Statement): TableAccess | undefined {
+  if (!world.isExplored || world.onPoint === undefined || isPlatformStatement(statement)) return undefined;
+  return sqlite?.accessOf(statement.sql) ?? world.tableAccess.get(`${process.name} ${statement.sql}`);
 }
 
 /** Whether a statement has changed rows without counting them, as one that calls a function does. */
@@ -103,7 +107,7 @@ function hasWrittenIndirectly(user: EngineUser, statement: Statement): boolean {
 function pointAfterRead(user: EngineUser, statement: Statement, { rows }: Result): FaultPoint | undefined {
   const { world } = user;
   const access = accessOf(user, statement);
-  const named = statement.sql.includes('holdfast_') ? [] : tableNamesInSql(statement.sql);
+  const named = isPlatformStatement(statement) ? [] : tableNamesInSql(statement.sql);
   const tables = named.length > 0 ? named : labelsOfAccess(access);
   if (tables.length === 0) return undefined;
 
