@@ -1,6 +1,6 @@
 import type { SqlStatement } from '../engine.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
-import { hasUserFunctionsSql } from './user-functions.ts';
+import { type UserFunctions, userFunctionsSql } from './user-functions.ts';
 
 /**
  * Selects the routines that may have side effects. Only a volatile function may write, and few of
@@ -15,7 +15,7 @@ export const sideEffectingRoutinesQuery: SqlStatement = {
         JOIN pg_depend ON refclassid = catalog AND refobjid = id AND classid = 'pg_rewrite'::regclass
         JOIN pg_rewrite ON pg_rewrite.oid = objid
         JOIN pg_class viewer ON viewer.oid = ev_class AND relkind = 'v')
-    SELECT coalesce(json_agg(routine), '[]') AS writing, ${hasUserFunctionsSql} AS "hasUserFunctions"
+    SELECT coalesce(json_agg(routine), '[]') AS writing, ${userFunctionsSql} AS "userFunctions"
     FROM (SELECT DISTINCT name, catalog = 'pg_proc'::regclass AS "isFunction" FROM writers) routine`,
   parameters: [],
 };
@@ -23,7 +23,7 @@ export const sideEffectingRoutinesQuery: SqlStatement = {
 /** The one row of that query. */
 export interface RoutinesRow {
   readonly writing: readonly SideEffectingSqlRoutine[];
-  readonly hasUserFunctions: boolean;
+  readonly userFunctions: UserFunctions;
 }
 
 /** A function that may write, or a view that uses one. */

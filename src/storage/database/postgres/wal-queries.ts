@@ -1,5 +1,5 @@
 /** The queries that read a server's role, timeline and WAL position. */
-import { hasUserFunctionsSql } from './user-functions.ts';
+import { userFunctionsVersionSql } from './user-functions.ts';
 
 export interface WalQueries {
   readonly health: string;
@@ -37,7 +37,7 @@ export const walQueries: WalQueries = {
     CASE WHEN NOT standby THEN ${isUnflushed} END AS is_unflushed,
     CASE WHEN standby THEN ${standbyTimeline} ELSE ${primaryTimeline} END AS timeline_id,
     (pg_control_system()).system_identifier::text AS system_id, ${epoch} AS epoch,
-    ${hasUserFunctionsSql} AS has_functions
+    ${userFunctionsVersionSql} AS functions_version
     FROM pg_is_in_recovery() AS standby`,
 };
 
@@ -45,7 +45,7 @@ export const walQueries: WalQueries = {
 export const queriesWithoutWal: WalQueries = {
   epoch: startTimes,
   health: `SELECT ${mode} AS mode, '0' AS lsn, 0 AS timeline_id, '' AS system_id, ${startTimes} AS epoch,
-    ${hasUserFunctionsSql} AS has_functions
+    ${userFunctionsVersionSql} AS functions_version
     FROM pg_is_in_recovery() AS standby`,
 };
 
