@@ -14,6 +14,9 @@ const Shop = defineApi('shop', { buy: { input: Line, output: z.any() }, restock:
 const Bank = defineApi('bank', {
   charge: { input: Line, output: z.number() },
   watch: { input: Line, stream: z.number() },
+});
+/** It has no input, so its handlers may return new values. */
+const Prices = defineApi('prices', {
   quote: { output: Line },
   quotes: { stream: Line },
   decline: { errors: { declined: Line } },
@@ -29,6 +32,11 @@ const bank = implement(Bank, {
     async *watch({ price }) {
       yield price;
     },
+  },
+});
+
+const prices = implement(Prices, {
+  handlers: {
     quote: () => ({ price: 2 }),
     async *quotes() {
       yield { price: 2 };
@@ -41,8 +49,9 @@ async function handle(operation, handler, sagas = {}) {
   const respond = (input, context) => handler(input, context).catch((error) => error.message);
   await using app = await startServices([
     bank,
+    prices,
     implement(Shop, {
-      uses: { bank: Bank },
+      uses: { bank: Bank, prices: Prices },
       publishes: [Placed],
       jobs: { ship: { on: Ship, effect() {} } },
       sagas,
@@ -68,10 +77,10 @@ const receivers = Object.entries({
 });
 
 const receivedValues = Object.entries({
-  "a call's result": ({ bank }) => bank.quote(),
-  "a stream's item": ({ bank }) => firstOf(bank.quotes()),
-  'the data of a thrown failure': ({ bank }) => bank.decline().catch((error) => error.data),
-  'the data of a returned failure': async ({ bank }) => (await bank.decline.result()).error.data,
+  "a call's result": ({ prices }) => prices.quote(),
+  "a stream's item": ({ prices }) => firstOf(prices.quotes()),
+  'the data of a thrown failure': ({ prices }) => prices.decline().catch((error) => error.data),
+  'the data of a returned failure': async ({ prices }) => (await prices.decline.result()).error.data,
 });
 
 const twice = /price: [cw]ould pass through the same transform twice/;
@@ -100,7 +109,10 @@ describe.each(receivers)('%s', (_, pass) => {
   });
 });
 
-const quoting = defineSaga('quoting').step('quote', { run: ({ bank }) => bank.quote(), compensate() {} });
+const quoting = defineSaga('quoting').step('quote', {
+  run: ({ prices }) => prices.quote(),
+  compensate() {},
+});
 const price = () => ({ price: 2 });
 
 describe.each([

@@ -19,8 +19,8 @@ interface Issue extends StandardSchemaV1.Issue {
 
 /**
  * Validates a value that has arrived as JSON. Where the schema rejects an RFC 3339 timestamp because it
- * expects a `Date`, it gets the `Date`. Where it rejects a Temporal value, it gets that value's text. A value
- * that is valid as it stands is never reinterpreted.
+ * expects a `Date`, it gets the `Date`. Where it rejects a Temporal value, or a `Date` in place of a text, it
+ * gets that value's text. A value that is valid as it stands is never reinterpreted.
  */
 export async function validateJson<T>(
   schema: Schema<unknown, T>,
@@ -55,58 +55,92 @@ export async function validateWithDates<T>(
   for (let round = 1; ; round++) {
     const result = await (round === 1 ? first : schema['~standard'].validate(input));
     if (result.issues === undefined) {
-      const issues = converted.flat().flatMap((path) => shiftedTemporalIssuesAt(path, json, result.value));
+      const issues = converted.flat().flatMap((path) => shiftedTimeIssuesAt(path, json, result.value));
       return { input, result: issues.length > 0 ? { issues } : result };
     }
 
-    const paths = result.issues.flatMap((issue) => datePathsOf(issue, input));
-    if (paths.length === 0 || round === validationLimits.dateRoundsMax) return { input, result };
-    input = withDatesAt(input, paths, 0);
-    converted.push(paths);
+    const replacements = result.issues.flatMap((issue) => replacementsFor(issue, input, json));
+    if (replacements.length === 0 || round === validationLimits.dateRoundsMax) return { input, result };
+    input = withReplacements(input, replacements, 0);
+    converted.push(replacements.map(({ path }) => path));
   }
+}
+
+/** Another form of the time at a path, which the schema may accept. */
+interface Replacement {
+  readonly path: FieldPath;
+  readonly value: unknown;
 }
 
 const fieldAt = (root: unknown, path: FieldPath): unknown =>
   path.reduce((each, key) => (isObject(each) ? each[key as string] : undefined), root);
 
+const timeTypeOf = (value: unknown): string | undefined =>
+  value instanceof Date ? 'Date' : temporalTypeOf(value);
+
 /**
- * If a transform turns the text of a Temporal value into another value of that type, the given one may be its
- * result already.
+ * If a transform turns the text of a time into another time of that type, the given one may be its result
+ * already.
  */
-function shiftedTemporalIssuesAt(path: FieldPath, given: unknown, parsed: unknown): Issue[] {
+function shiftedTimeIssuesAt(path: FieldPath, given: unknown, parsed: unknown): Issue[] {
   const before = fieldAt(given, path);
-  const type = temporalTypeOf(before);
+  const type = timeTypeOf(before);
   if (type === undefined) return [];
 
   const after = fieldAt(parsed, path);
-  if (temporalTypeOf(after) !== type || String(after) === String(before)) return [];
+  if (timeTypeOf(after) !== type || textsOf(after)[0] === textsOf(before)[0]) return [];
 
   const message = `could pass through the same transform twice: pass the text of the ${type} to transform it`;
   return [{ path, message }];
 }
 
-function datePathsOf(issue: Issue, parent: unknown): FieldPath[] {
+/** Returns the texts of a time, its own first. A Date has three decimals, and an Instant as few as it needs. */
+function textsOf(time: unknown): string[] {
+  if (time instanceof Date) {
+    const text = time.toJSON() as string | null;
+    return text === null ? [] : [text, text.replace(/\.?0*Z$/, 'Z')];
+  }
+
+  const type = temporalTypeOf(time);
+  if (type !== 'Instant') return type === undefined ? [] : [String(time)];
+  return [String(time), new Date((time as { epochMilliseconds: number }).epochMilliseconds).toJSON()];
+}
+
+/** `value` is what the schema has rejected, and `given` what the caller had in its place. */
+function otherFormOf(value: unknown, given: unknown, { expected }: Issue): unknown {
+  if (temporalTypeOf(value) !== undefined) return String(value);
+  if (value instanceof Date) return /\bstring\b/i.test(String(expected)) ? textsOf(value)[0] : undefined;
+  if (/\bdate\b/i.test(String(expected))) return dateOf(value);
+
+  const [ownText, otherText] = textsOf(given);
+  return value === ownText && otherText !== ownText ? otherText : undefined;
+}
+
+function replacementsFor(issue: Issue, parent: unknown, givenParent: unknown): Replacement[] {
   const path = issuePathOf(issue);
   const value = fieldAt(parent, path);
-  if (temporalTypeOf(value) !== undefined) return [path];
-  if (/\bdate\b/i.test(String(issue.expected)) && dateOf(value) !== undefined) return [path];
+  const given = fieldAt(givenParent, path);
+  const otherForm = otherFormOf(value, given, issue);
+  if (otherForm !== undefined) return [{ path, value: otherForm }];
 
   // arktype has `errors` too, but as one flat list.
   const branches = Array.isArray(issue.errors) ? issue.errors.filter(Array.isArray) : [issue.issues ?? []];
-  const found = branches.map((issues: readonly Issue[]) => issues.map((each) => datePathsOf(each, value)));
-  // Picks the union branch in which every issue is about a date.
-  const best = found.find((branch) => branch.every((paths) => paths.length > 0));
-  return (best ?? found.flat()).flat().map((rest) => [...path, ...rest]);
+  const found = branches.map((issues: readonly Issue[]) =>
+    issues.map((each) => replacementsFor(each, value, given)),
+  );
+  // Picks the union branch in which every issue is about a time.
+  const best = found.find((branch) => branch.every((replacements) => replacements.length > 0));
+  return (best ?? found.flat()).flat().map((inner) => ({ ...inner, path: [...path, ...inner.path] }));
 }
 
 /** Copies each object on the paths once, so a long list of dates costs linear time. */
-function withDatesAt(value: unknown, paths: readonly FieldPath[], depth: number): unknown {
-  if (temporalTypeOf(value) !== undefined) return String(value);
-  if (!isObject(value)) return dateOf(value) ?? value;
+function withReplacements(value: unknown, replacements: readonly Replacement[], depth: number): unknown {
+  const own = replacements.find(({ path }) => path.length === depth);
+  if (own !== undefined || !isObject(value)) return own?.value ?? value;
 
   const copy = (Array.isArray(value) ? [...value] : { ...value }) as ObjectFields;
-  for (const [key, group] of Map.groupBy(paths, (path) => String(path[depth]))) {
-    if (Object.hasOwn(copy, key)) copy[key] = withDatesAt(copy[key], group, depth + 1);
+  for (const [key, group] of Map.groupBy(replacements, ({ path }) => String(path[depth]))) {
+    if (Object.hasOwn(copy, key)) copy[key] = withReplacements(copy[key], group, depth + 1);
   }
   return copy;
 }

@@ -1,4 +1,4 @@
-import { validateJson } from './dates.ts';
+import { validateJson, validateWithDates } from './dates.ts';
 import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { validationLimits } from './limits.ts';
@@ -43,8 +43,14 @@ export async function validateAndEncodeInput<T>(
 
   const input = toJson(given);
   let problems: readonly FieldProblem[] | undefined;
-  const candidates: unknown[] = [withDefaults(input.json, output.json) ?? null, input.json ?? null];
-  for (let json of candidates) {
+  const candidates: (() => unknown)[] = [
+    () => withDefaults(input.json, output.json),
+    () => input.json,
+    // The schema may take a time only in another text than its own.
+    async () => withDefaults(toJson((await validateWithDates(schema, given)).input).json, output.json),
+  ];
+  for (const candidate of candidates) {
+    let json: unknown = (await candidate()) ?? null;
     problems = await problemsWith(json);
     if (problems !== undefined) continue;
 

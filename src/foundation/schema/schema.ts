@@ -8,12 +8,12 @@ export type Schema<Input = unknown, Output = Input> = StandardSchemaV1<Input, Ou
 /** What a schema accepts; `void` if there is no schema. */
 export type InputOf<S> = S extends Schema ? StandardSchemaV1.InferInput<S> : Nothing;
 
-/** What code may pass where a schema accepts `T`: a Temporal value may stand for any text. */
+/** What code may pass where a schema accepts `T`: a Temporal value or a Date may stand for any text. */
 export type HandedOver<T> = T | WithTemporalValues<T>;
 
 type WithTemporalValues<T> = T extends string
   ? string extends T
-    ? T | TemporalValue
+    ? T | TemporalValue | Date
     : T
   : T extends Date | Blob | ((...args: never[]) => unknown)
     ? T

@@ -53,3 +53,72 @@ it('does not transform a Temporal result again by way of its text', async () => 
     problems: [{ field: 'due', message: expect.stringContaining('the same transform twice') }],
   });
 });
+
+const wholeSecond = '2030-01-02T03:04:05';
+const threeDecimals = z.iso.datetime({ precision: 3 });
+
+it.each([
+  ['any time', z.iso.datetime(), new Date(`${wholeSecond}Z`), `${wholeSecond}.000Z`],
+  [
+    'a time of valibot',
+    v.pipe(v.string(), v.isoTimestamp()),
+    new Date(`${wholeSecond}Z`),
+    `${wholeSecond}.000Z`,
+  ],
+  ['whole seconds', z.iso.datetime({ precision: 0 }), new Date(`${wholeSecond}Z`), `${wholeSecond}Z`],
+  ['any time', z.iso.datetime(), Temporal.Instant.from(`${wholeSecond}Z`), `${wholeSecond}Z`],
+  ['three decimals', threeDecimals, Temporal.Instant.from(`${wholeSecond}Z`), `${wholeSecond}.000Z`],
+  ['three decimals', threeDecimals, Temporal.Instant.from(`${wholeSecond}.12Z`), `${wholeSecond}.120Z`],
+  [
+    'a union',
+    z.union([z.int(), threeDecimals]),
+    Temporal.Instant.from(`${wholeSecond}Z`),
+    `${wholeSecond}.000Z`,
+  ],
+  [
+    'a length',
+    threeDecimals.transform((text) => text.length),
+    Temporal.Instant.from(`${wholeSecond}Z`),
+    24,
+  ],
+])('gives a schema of %s a text of the time that it takes: %#', async (_, schema, given, json) => {
+  expect(await encodeOutput(schema, given)).toEqual({ value: json });
+
+  const { text } = await encodePayload(schema, given);
+  expect(await decodePayload(schema, text)).toMatchObject({ value: json });
+});
+
+it('gives each time in a row its own text', async () => {
+  const Row = z.object({ exact: threeDecimals.nullable(), any: z.iso.datetime(), date: z.date() });
+  const time = Temporal.Instant.from(`${wholeSecond}Z`);
+  const long = `${wholeSecond}.000Z`;
+
+  expect(
+    await encodeOutput(z.array(Row), [
+      { exact: time, any: time, date: time },
+      { exact: null, any: new Date(long), date: new Date(long) },
+    ]),
+  ).toEqual({
+    value: [
+      { exact: long, any: `${wholeSecond}Z`, date: long },
+      { exact: null, any: long, date: long },
+    ],
+  });
+});
+
+it.each([
+  ['a day', z.iso.date(), new Date(0), 'ISO date'],
+  ['whole seconds', z.iso.datetime({ precision: 0 }), new Date(1_500), 'ISO datetime'],
+  ['any time', z.iso.datetime(), new Date(Number.NaN), 'expected string'],
+  ['a later Date', z.date().min(new Date(1)), new Date(0), 'Too small'],
+  [
+    'a shifted Date',
+    z.iso.datetime().transform((text) => new Date(Date.parse(text) + 1)),
+    new Date(0),
+    'twice',
+  ],
+])('refuses a Date for the schema of %s, with the reason', async (_, schema, given, reason) => {
+  expect((await encodeOutput(schema, given)).problems).toEqual([
+    { field: '', message: expect.stringContaining(reason) },
+  ]);
+});

@@ -169,18 +169,18 @@ function collect(
 }
 
 /**
- * Returns a transform that could run on a value of `sender` again in `receiver`: both have it, at any depth,
- * or each has its own copy. With `isRefused`, the very same function does not count.
+ * Returns the transforms that could run on a value of `sender` again in `receiver`: both have one, at any
+ * depth, or each has its own copy. With `isRefused`, the very same function does not count.
  */
-export function sharedTransformOf(
+export function sharedTransformsOf(
   receiver: Schema | undefined,
   sender: Schema | undefined,
   isRefused = false,
-): SchemaTransform | undefined {
+): SchemaTransform[] {
   const isShared = (own: Transform, other: Transform): boolean =>
     looksTheSame(own, other) && !(isRefused && includesTransform(transformsOf(sender), own));
 
-  return transformsOf(receiver).find(
+  return transformsOf(receiver).filter(
     (own) => !own.changesType && transformsOf(sender).some((other) => isShared(own, other)),
   );
 }

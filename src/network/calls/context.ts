@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock, Random } from '../../foundation/host/index.ts';
-import type { HandlerInput } from '../../foundation/schema/index.ts';
+import type { EarlierInputs } from '../../foundation/schema/index.ts';
 import type { CallEnded } from './events.ts';
 import { limits } from './limits.ts';
 import type { ReplacedAttempts } from './replaced-attempts.ts';
@@ -40,8 +40,8 @@ export class CallContext {
   calls: CallEnded[] | undefined;
   /** @internal What the handler threw, for the request's span. */
   thrown: unknown;
-  /** @internal The input of the operation that handles the request, if its schema has a transform. */
-  handlerInput: HandlerInput | undefined;
+  /** @internal The inputs of the operation or the saga that runs in this context, if they have a transform. */
+  earlierInputs: EarlierInputs | undefined;
   readonly #deadlineMs: number | undefined;
   #response: ResponseHeadersSentFlag | undefined;
   #replaced: ReplacedAttempts | undefined;

@@ -3,11 +3,17 @@ import { hash } from 'node:crypto';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { EndpointResponse } from '../../service/index.ts';
 import { limits } from '../limits.ts';
+import { noDigest } from './user-digest.ts';
 
 /** One request to an operation that has an idempotency key. */
 export interface IdempotentRequest {
   readonly operation: string;
   readonly user: string | undefined;
+  /**
+   * Whether the key comes from the input. Such a key, as an invoice number, may recur in another organization
+   * of the same user.
+   */
+  readonly isFromInput: boolean;
   /** Tells one user's organizations apart. Undefined if the request needs no such check. */
   readonly userDigest: string | undefined;
   /** Undefined if the service has no `idempotencyScope`, and null if this request is outside any scope. */
@@ -74,11 +80,12 @@ export function encodeResponseForStorage(
 
 /**
  * Returns the stored response if it belongs to the same request, and otherwise says how the two requests
- * differ. Throws `internal` if only the details of their user differ.
+ * differ. Throws `internal` if the response may be another organization's.
  */
 export function matchStoredResponse(
   entry: IdempotencyEntry,
   row: IdempotencyRow,
+  isStoredWithoutScope: boolean,
 ): EndpointResponse | 'another input' | 'other cookies' {
   if (entry.comparesInput && row.fingerprint !== entry.fingerprint) return 'another input';
 
@@ -86,28 +93,45 @@ export function matchStoredResponse(
   const comparesCookies = cookiesFingerprint !== undefined && entry.cookies !== undefined;
   if (comparesCookies && cookiesFingerprint !== fingerprintOf(entry.cookies)) return 'other cookies';
 
-  const comparesUser = userDigest !== undefined && entry.userDigest !== undefined;
-  if (comparesUser && userDigest !== entry.userDigest) throw changedUserError(entry);
+  const doubt = doubtAboutOwner(entry, userDigest, isStoredWithoutScope);
+  if (doubt !== undefined) throw doubtfulOwnerError(entry, doubt);
   return response;
 }
 
-/**
- * The request is another organization's, or a retry after the user has changed. A replay would be wrong for
- * the first, and a second run for the other. A 4xx would tell a retry that nothing has happened.
- */
-function changedUserError({ operation, key, scope }: IdempotencyEntry): HoldfastError {
-  const advice =
-    scope === undefined
-      ? 'Set idempotencyScope to a function that returns the tenant, or to false if there are no tenants.'
-      : 'The key was stored before idempotencyScope was set, and is refused until it expires.';
-  const cause = new Error(
-    `The user of ${operation} has the same id as before, but other fields. ${advice}`,
-  );
+export const setScopeAdvice =
+  'Set idempotencyScope to a function that returns the tenant, or to false if there are no tenants.';
 
+/** Says, for the log, why a stored response may belong to another organization than the request. */
+function doubtAboutOwner(
+  { operation, isFromInput, scope, userDigest }: IdempotencyEntry,
+  storedDigest: string | undefined,
+  isStoredWithoutScope: boolean,
+): string | undefined {
+  if (!isFromInput || !isStoredWithoutScope) return undefined;
+
+  const untilExpiry =
+    'The key was stored before idempotencyScope was set, and is refused until it expires.';
+  if (typeof scope === 'string') return `A request to ${operation} has a tenant. ${untilExpiry}`;
+  if (userDigest === undefined) return undefined;
+
+  const lacksDigest = userDigest === noDigest || storedDigest === noDigest;
+  if (lacksDigest && scope === undefined)
+    return `The user of ${operation} is not plain data, and so may hide an organization. ${setScopeAdvice}`;
+  if (lacksDigest || storedDigest === undefined || storedDigest === userDigest) return undefined;
+
+  const advice = scope === undefined ? setScopeAdvice : untilExpiry;
+  return `The user of ${operation} has the same id as before, but other fields. ${advice}`;
+}
+
+/**
+ * The request is another organization's, or a retry of the first. A replay would be wrong for the one, and a
+ * second run for the other. A 4xx would tell a retry that nothing has happened.
+ */
+function doubtfulOwnerError({ key }: IdempotencyEntry, doubt: string): HoldfastError {
   const text =
-    `The idempotency key ${JSON.stringify(key)} was used when this user had other details, such as another ` +
-    'organization. This request was not run, but the first may have taken effect.';
-  return new HoldfastError('internal', text, { cause });
+    `The idempotency key ${JSON.stringify(key)} was used before, perhaps in another organization. ` +
+    'This request was not run, but the first may have taken effect.';
+  return new HoldfastError('internal', text, { cause: new Error(doubt) });
 }
 
 /** Equal inputs get the same fingerprint, whatever the order of their fields. */

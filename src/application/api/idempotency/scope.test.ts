@@ -101,11 +101,22 @@ it('derives the same key for providers as earlier releases', async () => {
   expect(await app.client(Shop).order({ id: 1 })).toBe(sha256('shop["order",null,"1"]'));
 });
 
-it.each([{}, byTenant])('replays the keys of earlier releases with %o', async (options) => {
-  await using app = await startServices([shopWith(options)]);
-  await storeOldKey(app, 'cart', { id: 1 });
-  expect(await app.client(Shop).cart({ id: 1 }, { ...as('acme'), cookies: { cart: 'ada' } })).toBe(
-    'stored',
+it.each([{}, { idempotencyScope: () => null }])(
+  'replays the keys of earlier releases with %o',
+  async (options) => {
+    await using app = await startServices([shopWith(options)]);
+    await storeOldKey(app, 'cart', { id: 1 });
+    expect(await app.client(Shop).cart({ id: 1 }, { ...as('acme'), cookies: { cart: 'ada' } })).toBe(
+      'stored',
+    );
+  },
+);
+
+it("refuses a tenant the key of an earlier release, whose response may be another tenant's", async () => {
+  await using app = await startServices([shopWith(byTenant)], { env: { LOG_LEVEL: 'silent' } });
+  await storeOldKey(app, 'order', { id: 1 });
+  await expect(app.client(Shop).order({ id: 1 }, as('acme'))).rejects.toThrow(
+    'the first may have taken effect',
   );
 });
 

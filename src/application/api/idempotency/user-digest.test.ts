@@ -7,7 +7,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { startService } from '../../service/index.ts';
 import { defineApi, implement } from '../index.ts';
-import { userDigestOf } from './user-digest.ts';
+import { noDigest, userDigestOf } from './user-digest.ts';
 
 const acme = { id: 'ada', organization: 'acme' };
 const globex = { id: 'ada', organization: 'globex' };
@@ -41,23 +41,33 @@ describe('the digest of a user', () => {
     expect(userDigestOf(userIn(0))).not.toBe(userDigestOf(userIn(1)));
   });
 
-  it('tells organizations apart by a getter of a private field', () => {
-    class Session {
-      id = 'ada';
-      #organization;
-      constructor(organization) {
-        this.#organization = organization;
-      }
-      get organization() {
-        return this.#organization;
-      }
-      get orders() {
-        throw new Error('not loaded');
-      }
-    }
+  class Session {
+    id = 'ada';
+    #organization = 'acme';
+    static organizationOf = (session) => session.#organization;
+  }
 
-    expect(userDigestOf(new Session('acme'))).toBe(userDigestOf(acme));
-    expect(userDigestOf(new Session('globex'))).toBe(userDigestOf(globex));
+  it.each([
+    ['a private field', new Session()],
+    ['toJSON', { ...acme, toJSON: () => ({ id: 'ada' }) }],
+    ['a nested instance', { id: 'ada', sessions: new Set([new Session()]) }],
+    ['a closure', { id: 'ada', organization: () => 'acme' }],
+    [
+      'a field that is not enumerable',
+      Object.defineProperty({ id: 'ada' }, 'organization', { value: 'acme' }),
+    ],
+    ['a symbol', { id: 'ada', [Symbol('organization')]: 'acme' }],
+    ['an inherited field', Object.assign(Object.create({ organization: 'acme' }), { id: 'ada' })],
+    ['a proxy', new Proxy({ id: 'ada' }, {})],
+  ])('is missing if %s may hide the organization', (_what, user) => {
+    expect(userDigestOf(user)).toBe(noDigest);
+  });
+
+  it('takes Temporal values and an object without a prototype for plain data', () => {
+    const user = { ...acme, seen: Temporal.Now.instant(), trial: Temporal.Duration.from('P1D') };
+    expect(userDigestOf(Object.assign(Object.create(null), user))).toBe(
+      userDigestOf({ ...acme, trial: 'P1D' }),
+    );
   });
 
   it.each(['2026-03-01', '2026-03-01 10:00:00.123+01', '2026-03-01T10:00:00+01:00[Europe/Berlin]'])(
@@ -76,19 +86,23 @@ describe('a repeated key', () => {
   const byOrganization = ({ user }) => user.organization;
 
   /** Returns a function that starts another instance on the same database. */
-  function invoices() {
+  function invoices(userOf = (fields) => fields) {
     const folder = mkdtempDisposableSync(join(tmpdir(), 'invoices-'));
     onTestFinished(() => folder.remove());
     const env = { HOLDFAST_REGISTRY: 'none', HOLDFAST_DATA: folder.path };
     const runs = [];
     const lines = [];
-    const log = createLogger({ format: 'text', level: 'error', write: (line) => lines.push(line) });
+    const log = createLogger({
+      format: 'text',
+      level: 'warn',
+      write: (line) => line.includes('idempotencyScope') && lines.push(line),
+    });
     const issue = (_, { user }) => `${user.organization} ${runs.push(user)}`;
 
     async function start(idempotencyScope) {
       const definition = implement(Invoices, {
         idempotencyScope,
-        authenticate: ({ headers }) => JSON.parse(headers['x-session']),
+        authenticate: ({ headers }) => userOf(JSON.parse(headers['x-session'])),
         handlers: { issue, note: issue },
       });
       const service = await startService(definition, {
@@ -111,17 +125,61 @@ describe('a repeated key', () => {
     return { start, runs, lines };
   }
 
-  it('is neither run nor replayed in another organization, also after a scope is added', async () => {
-    const { start, runs, lines } = invoices();
-    for (const scope of [undefined, byOrganization]) {
-      const send = await start(scope);
-      expect(await send(acme)).toBe('acme 1');
-      expect(await send({ ...acme, iat: 2 })).toBe('acme 1');
-      expect(await send(globex)).toMatch(/^500 .*the first may have taken effect/);
-    }
+  const refused = expect.stringMatching(/^500 .*the first may have taken effect/);
 
+  it('is neither run nor replayed in another organization', async () => {
+    const { start, runs, lines } = invoices();
+    const send = await start();
+
+    expect([await send(acme), await send({ ...acme, iat: 2 }), await send(globex)]).toEqual([
+      'acme 1',
+      'acme 1',
+      refused,
+    ]);
     expect(runs).toHaveLength(1);
-    expect(lines).toEqual(Array(2).fill(expect.stringContaining('idempotencyScope')));
+    expect(lines).toHaveLength(1);
+  });
+
+  it.each([undefined, false])(
+    'is refused to every tenant if it was stored with the scope %s',
+    async (earlier) => {
+      const { start, runs } = invoices();
+      const before = await start(earlier);
+      expect([await before(acme), await before(acme, '/note')]).toEqual(['acme 1', 'acme 2']);
+
+      const asTenant = await start(byOrganization);
+      expect([await asTenant(acme), await asTenant(globex)]).toEqual([refused, refused]);
+      expect(await asTenant(acme, '/note')).toBe('acme 2');
+      expect(await (await start(() => null))(acme)).toBe('acme 1');
+      expect(runs).toHaveLength(2);
+    },
+  );
+
+  describe('of a user that is not plain data', () => {
+    const hiding = (fields) => ({ ...fields, toJSON: () => ({ id: fields.id }) });
+
+    it('runs once and is then refused, and the log names the option before that', async () => {
+      const { start, runs, lines } = invoices(hiding);
+      const send = await start();
+
+      expect([await send(acme), await send({ ...acme, id: 'bob' })]).toEqual(['acme 1', 'acme 2']);
+      expect(lines).toEqual([expect.stringContaining('is not plain data')]);
+
+      expect([await send(globex), await send(acme)]).toEqual([refused, refused]);
+      expect(runs).toHaveLength(2);
+    });
+
+    it.each([
+      [byOrganization, '/issue'],
+      [false, '/issue'],
+      [undefined, '/note'],
+    ])('is replayed with the scope %s at %s', async (scope, path) => {
+      const { start, lines } = invoices(hiding);
+      const send = await start(scope);
+
+      expect([await send(acme, path), await send(acme, path)]).toEqual(['acme 1', 'acme 1']);
+      expect(lines).toEqual([]);
+    });
   });
 
   it('is replayed to a changed user within a scope', async () => {

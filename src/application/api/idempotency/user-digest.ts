@@ -1,4 +1,9 @@
 import { hash } from 'node:crypto';
+import { isDate, isMap, isProxy, isSet } from 'node:util/types';
+import { temporalTypeOf } from '../../../foundation/std/index.ts';
+
+/** Stands for the digest of a user that is not plain data. It is stored, and equals no real digest. */
+export const noDigest = 'none';
 
 /** The claims of a JWT that change whenever it is refreshed (RFC 7519). */
 const refreshedClaims: ReadonlySet<string> = new Set(['iat', 'exp', 'nbf', 'jti']);
@@ -11,56 +16,48 @@ const isoDate = /^\d{4}-(0[1-9]|1[0-2])-[0-3]\d([T ]\d\d:\d\d[\d:.]*(Z|[+-][\d:]
  * as JSON. Digests are stored, so a change to this function refuses the repeats of stored requests.
  */
 export function userDigestOf(user: object): string {
-  // An entity of an ORM may refer to itself, so each object is visited once.
+  // A user may refer to itself, so each object is visited once.
   const digests = new Map<object, string>();
+  let mayHideFields = false;
 
   const textOf = (given: unknown): string | undefined => {
-    const value = hasToJson(given) ? given.toJSON() : given;
+    const isTime = isDate(given) || temporalTypeOf(given) !== undefined;
+    const value = isTime ? (given as Date).toJSON() : given;
     if (value === null || (typeof value === 'string' && isoDate.test(value))) return undefined;
     if (typeof value === 'bigint') return String(value);
+
+    mayHideFields ||= !isPlain(value);
+    if (mayHideFields) return undefined;
     if (typeof value !== 'object') return JSON.stringify(value);
 
-    if (!digests.has(given as object)) {
-      digests.set(given as object, 'cycle');
-      const members = membersOf(value, value === user)
+    if (!digests.has(value)) {
+      digests.set(value, 'cycle');
+      const members = membersOf(value)
         .map(([name, member]) => [name, textOf(member)])
         .filter(([, text]) => text !== undefined);
-      digests.set(given as object, hash('sha256', JSON.stringify(members), 'base64url'));
+      digests.set(value, hash('sha256', JSON.stringify(members), 'base64url'));
     }
-    return digests.get(given as object);
+    return digests.get(value);
   };
 
-  return textOf(user) ?? '';
+  const digest = textOf(user) ?? '';
+  return mayHideFields ? noDigest : digest;
 }
 
-function hasToJson(value: unknown): value is { toJSON(): unknown } {
-  return (
-    typeof value === 'object' && value !== null && 'toJSON' in value && typeof value.toJSON === 'function'
-  );
+/** An instance of a class may have private fields, and a function may close over anything. */
+function isPlain(value: unknown): boolean {
+  if (typeof value === 'function' || typeof value === 'symbol' || isProxy(value)) return false;
+  if (typeof value !== 'object' || value === null) return true;
+
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (Array.isArray(value)) return prototype === Array.prototype;
+  if (isSet(value) || isMap(value)) return prototype === Set.prototype || prototype === Map.prototype;
+
+  const hasOnlyVisibleFields = Reflect.ownKeys(value).length === Object.keys(value).length;
+  return (prototype === Object.prototype || prototype === null) && hasOnlyVisibleFields;
 }
 
-function membersOf(value: object, isUser: boolean): [string, unknown][] {
-  const isCollection = value instanceof Set || value instanceof Map;
-  const members = Object.entries(isCollection ? [...value] : value);
-  // The getters of other objects are not read, because each may return a new object with more of them.
-  if (isUser) members.push(...gettersOf(value));
+function membersOf(value: object): [string, unknown][] {
+  const members = Object.entries(isSet(value) || isMap(value) ? [...value] : value);
   return members.filter(([name]) => !refreshedClaims.has(name)).sort(([a], [b]) => (a < b ? -1 : 1));
-}
-
-/** Reads the getters of an instance's classes, which may be the only way to its private fields. */
-function* gettersOf(instance: object): Generator<[string, unknown]> {
-  let prototype = Object.getPrototypeOf(instance);
-  for (
-    ;
-    prototype !== null && prototype !== Object.prototype;
-    prototype = Object.getPrototypeOf(prototype)
-  ) {
-    for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
-      try {
-        if (get !== undefined) yield [name, get.call(instance)];
-      } catch {
-        // A getter may refuse, as that of a relation which an ORM has not loaded does.
-      }
-    }
-  }
 }

@@ -1,4 +1,5 @@
 import {
+  checkCopiedInput,
   describeFieldProblems,
   encodeOutput,
   encodePassedOutput,
@@ -9,13 +10,21 @@ import {
   restoreTransformMarks,
   type Schema,
   transformsOf,
+  type ValidationResult,
 } from '../../../foundation/schema/index.ts';
 import { type DetailsLog, HoldfastError, sendableDetailsOf } from '../../../foundation/std/index.ts';
+import { currentContext } from '../../../network/calls/serving/index.ts';
 import type { EndpointResponse } from '../../service/index.ts';
 import type { TransactionError } from '../../transactions/index.ts';
 import { type Binding, failureDataSchemaOf } from '../contract.ts';
 import { type ApiError, failureStatusAndCodeOf, InvalidInput } from '../errors.ts';
 import type { ErrorEnvelope } from '../wire.ts';
+
+/** An operation as its service runs it. */
+export interface ServedBinding extends Binding {
+  /** The input schemas of all the service's operations that have a transform. */
+  readonly inputsOfApi: readonly Schema[];
+}
 
 export const errorResponse = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
   status,
@@ -43,7 +52,7 @@ export const isDeclaredApiFailure = (
 
 /** Returns the response for a failure that the operation declares, and throws any other. */
 export async function declaredFailureResponse(
-  binding: Binding,
+  binding: ServedBinding,
   error: unknown,
   log: DetailsLog,
 ): Promise<EndpointResponse> {
@@ -59,7 +68,8 @@ export async function declaredFailureResponse(
       ? markAsTransformed(received, error.data)
       : restoreTransformMarks(error.data, error.dataTransforms);
     const what = `The data of ${name}'s error ${reason}`;
-    const data = schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what, root));
+    const data =
+      schema && (await validatedOutput(binding, isParsed ? undefined : schema, error.data, what, root));
 
     const { status, code } = failureStatusAndCodeOf(operation, reason);
     return errorResponse(status, { code, message, reason, data, details: sendableDetailsOf(error, log) });
@@ -77,18 +87,33 @@ export async function declaredFailureResponse(
 
 /** A handler that breaks its contract is a server error. The details go to the log, not to the caller. */
 export async function validatedOutput(
+  binding: ServedBinding,
   schema: Schema | undefined,
   value: unknown,
   what: string,
   root?: Place,
 ): Promise<unknown> {
   const result = await (transformsOf(schema).length > 0
-    ? encodePassedOutput(schema, value, root)
+    ? encodeTransformedOutput(binding, schema, value, root)
     : encodeOutput(schema, value));
   if (result.problems === undefined) return result.value;
 
   const problems = describeFieldProblems(result.problems);
   throw new Error(`${what} does not match its schema, or cannot be sent: ${problems}`);
+}
+
+/** A stored row may have come through the input of any operation, so all of them count. */
+async function encodeTransformedOutput(
+  { inputsOfApi }: ServedBinding,
+  schema: Schema | undefined,
+  value: unknown,
+  root: Place | undefined,
+): Promise<ValidationResult<unknown>> {
+  const inputs = { schemas: inputsOfApi, current: currentContext()?.earlierInputs?.current };
+  const checkingCopies = checkCopiedInput(schema, value, inputs, root);
+
+  const [encoded, problems] = await Promise.all([encodePassedOutput(schema, value, root), checkingCopies]);
+  return problems === undefined ? encoded : { problems };
 }
 
 /** Passes on what a handler has returned or yielded. One of Holdfast's errors counts as thrown. */

@@ -92,8 +92,9 @@ export async function openTypedService(
 
     const components = { users, store, notifier, transfers, addresses };
     const parts = { ...options, api, context, scope, clients, ...components };
+    const inputsOfApi = transformingInputsOf(api, {});
     const endpoints = bindings.map((each) =>
-      operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts),
+      operationEndpointOf({ ...each, inputsOfApi }, handlers[each.name] as UntypedOperationHandler, parts),
     );
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
 

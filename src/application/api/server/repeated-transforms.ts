@@ -1,6 +1,6 @@
-import { type Schema, sharedTransformOf, transformsOf } from '../../../foundation/schema/index.ts';
+import { type Schema, sharedTransformsOf, transformsOf } from '../../../foundation/schema/index.ts';
 import type { TransactionDefinition } from '../../transactions/index.ts';
-import type { Api } from '../contract.ts';
+import { type Api, failureDataSchemaOf } from '../contract.ts';
 
 interface NamedSchema {
   readonly name: string;
@@ -47,8 +47,36 @@ export function repeatedTransformWarnings(
     const receivers = [...messages, ...calls, ...childrenThatParse(saga)];
     return schemasOf(saga).flatMap((sender) => warningsOf(sender, receivers));
   });
-  return [...new Set([...ofOperations, ...ofSagas])];
+  return [...new Set([...ofOperations, ...ofSagas, ...outputWarningsOf(api)])];
 }
+
+/** An output is refused only after its handler has written, so each shared transform is named once before. */
+function outputWarningsOf(api: Api): string[] {
+  const inputs = inputsOf(api, '').filter(({ schema }) => transformsOf(schema).length > 0);
+  const warningsByTransform = new Map<unknown, string>();
+
+  for (const output of inputs.length > 0 ? outputsOf(api) : []) {
+    for (const input of inputs) {
+      for (const { identity, path } of sharedTransformsOf(output.schema, input.schema)) {
+        const text =
+          `The input of ${input.name} and ${output.name} share the transform of ${path.join('.') || 'the value'}. ` +
+          'A value that it would change again is refused after the handler has run: ' +
+          'give the output a schema without the transform.';
+        warningsByTransform.getOrInsert(identity, text);
+      }
+    }
+  }
+  return [...warningsByTransform.values()];
+}
+
+const outputsOf = ({ bindings }: Api): NamedSchema[] =>
+  bindings.flatMap(({ name, operation }) => [
+    { name: `the output of ${name}`, schema: operation.output ?? operation.stream },
+    ...Object.keys(operation.errors ?? {}).map((reason) => ({
+      name: `the error ${reason} of ${name}`,
+      schema: failureDataSchemaOf(operation, reason),
+    })),
+  ]);
 
 const inputsOf = ({ bindings }: Api, prefix: string): NamedSchema[] =>
   bindings.map(({ name, operation }) => ({ name: prefix + name, schema: operation.input }));
@@ -83,7 +111,7 @@ function warningsOf(
   { isRefused = false } = {},
 ): string[] {
   return receivers.flatMap((receiver) => {
-    const shared = sharedTransformOf(receiver.schema, sender.schema, isRefused);
+    const [shared] = sharedTransformsOf(receiver.schema, sender.schema, isRefused);
     if (shared === undefined) return [];
 
     const field = ['input', ...shared.path].join('.');

@@ -2,7 +2,7 @@ import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { defaultErrorBody, type ServiceContext, toErrorResponse } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import { limits, streamLimits } from '../limits.ts';
-import { declaredFailureResponse, throwIfError, validatedOutput } from './failures.ts';
+import { declaredFailureResponse, type ServedBinding, throwIfError, validatedOutput } from './failures.ts';
 
 export const serverSentEventHeaders = {
   'content-type': 'text/event-stream; charset=utf-8',
@@ -20,7 +20,7 @@ const silence = Symbol('silence');
  * Rejects if the handler fails at once, so that the response can have the failure's status.
  */
 export async function writeOperationStream(
-  binding: Binding,
+  binding: ServedBinding,
   iterator: AsyncIterator<unknown>,
   stop: () => void,
   signal: AbortSignal,
@@ -75,7 +75,8 @@ export async function writeOperationStream(
         }
 
         next = undefined;
-        const item = (await validatedOutput(operation.stream, result.value, `An item of ${name}`)) ?? null;
+        const item =
+          (await validatedOutput(binding, operation.stream, result.value, `An item of ${name}`)) ?? null;
         yield itemEvent(binding, item);
       }
     } catch (thrown) {

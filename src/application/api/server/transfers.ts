@@ -2,12 +2,12 @@ import { buffer } from 'node:stream/consumers';
 import { ignore, must, tokenLifetimeHeader } from '../../../foundation/std/index.ts';
 import { settlesWithin } from '../../background/index.ts';
 import type { EndpointRequest, EndpointResponse, ServiceContext } from '../../service/index.ts';
-import type { Binding, Operation } from '../contract.ts';
+import type { Operation } from '../contract.ts';
 import { limits } from '../limits.ts';
 import { bodyTooLargeError, httpError, withByteLimit } from './bodies.ts';
 import { type Download, downloadResponseOf } from './download.ts';
 import type { ResponseBuilder } from './exchange.ts';
-import { throwIfError } from './failures.ts';
+import { type ServedBinding, throwIfError } from './failures.ts';
 import { onStreamMarkedToEndOnDrain } from './feeds.ts';
 import { type FormBody, readForm } from './form.ts';
 import { requestedRange } from './range.ts';
@@ -71,7 +71,7 @@ export class StreamOrFileHandlerRunner {
   }
 
   async run(
-    binding: Binding,
+    binding: ServedBinding,
     raw: EndpointRequest,
     response: ResponseBuilder,
     invoke: (own: object) => unknown,

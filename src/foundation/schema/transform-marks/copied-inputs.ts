@@ -1,13 +1,14 @@
-/** Keeps a copy of a handler's input from passing through its transform again, in a saga or a call. */
+/** Keeps a copy of an input from passing through its transform again, in a call, a saga or an output. */
 import { isObject } from '../json.ts';
 import type { FieldProblem, Schema } from '../schema.ts';
-import { includesTransform, transformsOf } from '../transforms.ts';
-import { isConvertedOnce, isNormalizedText } from './conversions.ts';
+import { includesTransform, type Transform, transformsOf } from '../transforms.ts';
+import { isConvertedOnce, isNormalized } from './conversions.ts';
 import {
   changedResultsOf,
   isSameJson,
   type PassedPlace,
   parseAsSent,
+  parseCopy,
   passedPlacesOf,
   refusalOf,
   reproducibleResultsOf,
@@ -16,36 +17,41 @@ import { rootPlaceOf, valueAt } from './places.ts';
 import { copyOfPlainData } from './snapshot.ts';
 import { recordedResultAt } from './transform-results.ts';
 
-/** The parsed input of the operation that is being handled. */
-export interface HandlerInput {
-  readonly schema: Schema;
-  readonly value: unknown;
+/** The inputs through whose transforms a value may have passed. */
+export interface EarlierInputs {
+  readonly schemas: readonly Schema[];
+  /** The parsed input of the operation or the saga that is running. It shows what its transforms do. */
+  readonly current?: { readonly schema: Schema; readonly value: unknown } | undefined;
 }
 
 /**
- * Refuses an unrecognized value that a transform of the handler's own input would change. Returns undefined
- * at once if no part of the value has such a transform. `passed` is read before the first `await`.
+ * Refuses an unrecognized value that a transform of the inputs would change. Returns undefined at once if no
+ * part of the value has such a transform. `passed` is read before the first `await`.
  */
 export function checkCopiedInput(
   schema: Schema | undefined,
   passed: unknown,
-  input: HandlerInput | undefined,
+  inputs: EarlierInputs | undefined,
+  root = rootPlaceOf(passed),
 ): Promise<readonly FieldProblem[] | undefined> | undefined {
-  if (schema === undefined || input === undefined) return undefined;
+  if (schema === undefined || inputs === undefined) return undefined;
 
-  const ofInput = transformsOf(input.schema);
-  const suspects = passedPlacesOf(schema, rootPlaceOf(passed))
+  const isOfInput = (transform: Transform): boolean =>
+    inputs.schemas.some((input) => includesTransform(transformsOf(input), transform));
+  if (!transformsOf(schema).some(isOfInput)) return undefined;
+
+  const suspects = passedPlacesOf(schema, root)
     .filter(({ place }) => recordedResultAt(place) === undefined)
-    .map((each) => ({ ...each, repeated: each.fresh.filter((own) => includesTransform(ofInput, own)) }))
+    .map((each) => ({ ...each, repeated: each.fresh.filter(isOfInput) }))
     .filter(({ repeated }) => repeated.length > 0);
-  return suspects.length > 0 ? problemsOf(schema, copyOfPlainData(passed), suspects, input) : undefined;
+  return suspects.length > 0 ? problemsOf(schema, copyOfPlainData(passed), suspects, inputs) : undefined;
 }
 
 async function problemsOf(
   schema: Schema,
   copy: unknown,
   suspects: readonly PassedPlace[],
-  input: HandlerInput,
+  { current }: EarlierInputs,
 ): Promise<readonly FieldProblem[] | undefined> {
   const { given, parsed } = await parseAsSent(schema, copy, suspects);
   // The receiver rejects such a value, with the better message.
@@ -56,11 +62,16 @@ async function problemsOf(
   );
   if (changed.length === 0) return undefined;
 
+  const currentPlaces = passedPlacesOf(current?.schema, rootPlaceOf(current?.value));
+  const evidence = new Map<unknown, TransformEvidence>();
   for (const suspect of await reproducibleResultsOf(changed, schema, given)) {
-    const isHarmless =
-      (await isConvertedOnce(suspect)) ||
-      (await isNormalizedText(suspect)) ||
-      (await differsEachTime(suspect, input));
+    if (await isConvertedOnce(suspect)) continue;
+
+    const [schemaOfPlace] = suspect.schemas;
+    const shown = evidence.get(schemaOfPlace) ?? (await evidenceOf(suspect, currentPlaces, current));
+    evidence.set(schemaOfPlace, shown);
+
+    const isHarmless = shown === 'differs each time' || (shown === 'none' && (await isNormalized(suspect)));
     if (!isHarmless) return refusalOf(suspect).problems;
   }
   return undefined;
@@ -72,13 +83,31 @@ function keepsEveryField(given: unknown, parsed: unknown): boolean {
   return Object.keys(given).every((key) => isSameJson(given[key], parsed[key]));
 }
 
-/** Two parses in a row may read the same time from a clock, so the request's own parse is repeated too. */
-async function differsEachTime(
+type TransformEvidence = 'differs each time' | 'changes its result' | 'none';
+
+/**
+ * Asks the current input about a suspect's transform, because the suspect alone can mislead. Two parses in a
+ * row may read the same time from a clock. And a transform that multiplies up to a limit seems to round.
+ */
+async function evidenceOf(
   { repeated }: PassedPlace,
-  { schema, value }: HandlerInput,
-): Promise<boolean> {
-  const results = passedPlacesOf(schema, rootPlaceOf(value)).filter(
-    (result) => result.origin && repeated.some((each) => includesTransform(result.repeated, each)),
+  currentPlaces: readonly PassedPlace[],
+  current: EarlierInputs['current'],
+): Promise<TransformEvidence> {
+  const results = currentPlaces.filter((result) =>
+    repeated.some((each) => includesTransform(result.repeated, each)),
   );
-  return results.length > 0 && (await reproducibleResultsOf(results, schema, value)).length === 0;
+  if (current === undefined || results.length === 0) return 'none';
+
+  const withOrigin = results.filter(({ origin }) => origin !== undefined);
+  const reproducible = await reproducibleResultsOf(withOrigin, current.schema, current.value);
+  if (withOrigin.length > 0 && reproducible.length === 0) return 'differs each time';
+
+  for (const { place, schemas } of withOrigin) {
+    for (const schema of schemas) {
+      const again = await parseCopy(schema, place.value);
+      if (again !== undefined && !isSameJson(again.value, place.value)) return 'changes its result';
+    }
+  }
+  return 'none';
 }
