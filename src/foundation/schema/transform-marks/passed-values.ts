@@ -180,6 +180,7 @@ export async function changedResultsOf(
 
 /** Values are compared as JSON, because a stored or received result has lost its class. */
 export const isSameJson = (a: unknown, b: unknown): boolean =>
+  (a === b && !isObject(a)) ||
   firstDifferingField(toJson(a, true).json, toJson(b, true).json, false) === undefined;
 
 /** Returns undefined if a transform cannot take the value as it is, as when its schema coerces it first. */

@@ -34,7 +34,12 @@ export const valueAtPath = (root: unknown, path: readonly string[]): unknown =>
   path.reduce((holder, key) => (isObject(holder) ? holder[key] : undefined), root);
 
 /** Returns what another value has at the same path. */
-export const valueAt = (root: unknown, place: Place): unknown => valueAtPath(root, pathOf(place));
+export function valueAt(root: unknown, { parent, key }: Place): unknown {
+  if (parent === undefined) return root;
+
+  const holder = valueAt(root, parent);
+  return isObject(holder) ? holder[key] : undefined;
+}
 
 interface Replacement {
   readonly path: readonly string[];

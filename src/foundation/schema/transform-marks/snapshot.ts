@@ -1,5 +1,5 @@
 /** Preserves the state of a value that user code may still change. */
-import { isObject, isPlainData } from '../json.ts';
+import { isObject, isPlainData, type ObjectFields } from '../json.ts';
 import { fieldPlacesOf, rootPlaceOf } from './places.ts';
 
 /** Copies plain objects and lists. Other objects are shared with the original. */
@@ -9,11 +9,16 @@ export function copyOfPlainData(value: unknown, copies = new Map<unknown, object
   const known = copies.get(value);
   if (known !== undefined) return known;
 
-  const copy = Array.isArray(value) ? [...value] : { ...value };
-  // An instance of a class without methods is plain data too.
-  Object.setPrototypeOf(copy, Object.getPrototypeOf(value));
+  const copy = (Array.isArray(value) ? [...value] : { ...value }) as ObjectFields;
   copies.set(value, copy);
-  for (const [key, field] of Object.entries(copy)) Reflect.set(copy, key, copyOfPlainData(field, copies));
+
+  // An instance of a class without methods is plain data too.
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype !== Object.getPrototypeOf(copy)) Object.setPrototypeOf(copy, prototype);
+
+  for (const key of Object.keys(copy)) {
+    if (isObject(copy[key])) copy[key] = copyOfPlainData(copy[key], copies);
+  }
   return copy;
 }
 
