@@ -1,6 +1,8 @@
 // `npm test` runs the quick tier: the tests that need only Node, and a short simulation. With `--e2e` it runs
 // the remaining tests, and a longer simulation. Other arguments go to vitest, and select tests of either
 // tier. `--shard=2/4` runs a part of a tier, and the first part has the simulation.
+// `--postgres=only` runs the long tier's tests that need PostgreSQL, and `--postgres=platform` keeps only
+// the platform's own among those. CI uses the two for its two versions of the server.
 // The last line is `N passed, N failed`, the sum of tests and scenarios.
 
 import path from 'node:path';
@@ -17,7 +19,8 @@ const isE2e = process.argv.includes('--e2e');
 const simulationOptions = isE2e ? ['--seeds=25'] : ['--seeds=3', '--quick'];
 const shard = process.argv.filter((arg) => arg.startsWith('--shard='));
 const isFirstShard = shard.every((arg) => arg.startsWith('--shard=1/'));
-const args = process.argv.slice(2).filter((arg) => arg !== '--e2e');
+const isOnlyPostgres = process.argv.includes('--postgres=only');
+const args = process.argv.slice(2).filter((arg) => arg !== '--e2e' && !arg.startsWith('--postgres='));
 const everything = args.length === shard.length;
 // Tests that an explicit selection excludes are skipped on purpose.
 const isCi = process.env.CI === 'true';
@@ -33,7 +36,10 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => name)].map(
   (name) => `.${name}.test.ts`,
 );
-const e2eTier = [...e2eEndings, '--exclude=**/*.solo.*'];
+const e2eTier = [...(isOnlyPostgres ? ['.postgres.'] : e2eEndings), '--exclude=**/*.solo.*'];
+const postgresExclusions = process.argv.includes('--postgres=platform')
+  ? ['--exclude={systems,simulations,src/cli,src/verification}/**/*.postgres.*']
+  : [];
 const quickTier = e2eEndings.map((ending) => `--exclude=**/*${ending}`);
 // Most files also wait, so it takes three workers to keep two cores busy.
 const tier = [...(isE2e ? e2eTier : quickTier), '--maxWorkers=3'];
@@ -41,7 +47,12 @@ const tier = [...(isE2e ? e2eTier : quickTier), '--maxWorkers=3'];
 // why it cannot pass.
 const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
-const ofWholeTier = ['--reporter=./tools/test/duration-reporter.ts', ...leftOut.args, ...shard];
+const ofWholeTier = [
+  '--reporter=./tools/test/duration-reporter.ts',
+  ...leftOut.args,
+  ...postgresExclusions,
+  ...shard,
+];
 
 /** These solo files need little CPU, so they do not disturb one another. */
 const waitingSoloFiles = [
@@ -50,10 +61,12 @@ const waitingSoloFiles = [
   'systems/kvs/survival/hostile-peer-snapshot.solo.test.ts',
 ];
 /** Solo files have real deadlines, which they would miss if other tests shared the cores. */
-const soloRuns = [
-  [...waitingSoloFiles, `--maxWorkers=${waitingSoloFiles.length}`],
-  ['.solo.', ...waitingSoloFiles.map((file) => `--exclude=${file}`), '--maxWorkers=1'],
-];
+const soloRuns = isOnlyPostgres
+  ? [['.solo.postgres.', '--maxWorkers=1']]
+  : [
+      [...waitingSoloFiles, `--maxWorkers=${waitingSoloFiles.length}`],
+      ['.solo.', ...waitingSoloFiles.map((file) => `--exclude=${file}`), '--maxWorkers=1'],
+    ];
 
 // The build takes longer than a few quick test files would gain from it.
 const isQuickFile = (arg: string): boolean =>
@@ -62,7 +75,9 @@ if (everything || !args.every(isQuickFile)) ensureSharedBuild();
 
 const tests = runVitest(root, everything ? [...tier, ...ofWholeTier] : args, { strict });
 const simulation =
-  everything && isFirstShard ? runAllSimulationScenarios(root, simulationOptions, tests) : undefined;
+  everything && isFirstShard && !isOnlyPostgres
+    ? runAllSimulationScenarios(root, simulationOptions, tests)
+    : undefined;
 const outcomes: TestRunOutcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);

@@ -14,6 +14,11 @@ export const limits = {
   workPerOperation: 40_000,
   workPerStartedProcess: 500,
   /**
+   * On PostgreSQL a service's statements are messages, so the same trial has about three times the events. They
+   * count less, or a project would be explored less deeply there than on SQLite.
+   */
+  workPerEventOnPostgres: 1 / 3,
+  /**
    * Exploration ends after a number of random walks (sequences of generated calls) that find no new
    * behaviour. That number is the count of operations that write, clamped to these bounds.
    */

@@ -90,8 +90,11 @@ export class ExplorationSessionProvider {
     const { run } = this;
     if (run === undefined) return this.#workOfClosed;
 
-    const startWork = limits.workPerStartedProcess * run.plan.programs.length;
-    return this.#workOfClosed + startWork + run.world.scheduler.eventCount;
+    const { programs } = run.plan;
+    const hasServiceOnPostgres = programs.some(({ standalone, env }) => !standalone && env.DATABASE_URL);
+    const workPerEvent = hasServiceOnPostgres ? limits.workPerEventOnPostgres : 1;
+    const startWork = limits.workPerStartedProcess * programs.length;
+    return this.#workOfClosed + startWork + workPerEvent * run.world.scheduler.eventCount;
   }
 
   /** The jobs and the mocks of external APIs that no closed session has used. */
