@@ -31,6 +31,13 @@ const migrations = [
   `INSERT INTO accounts SELECT id, 'account ' || id, 0 FROM generate_series(0, ${accounts - 1}) AS id`,
 ];
 
+/** What most real databases have. */
+const extensionMigrations = [
+  ...['pgcrypto', 'pg_stat_statements', 'pg_trgm'].map((name) => `CREATE EXTENSION ${name}`),
+  'CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NEW; END $$',
+  'CREATE TRIGGER touch BEFORE UPDATE ON accounts FOR EACH ROW EXECUTE FUNCTION touch()',
+];
+
 type Operation = (id: number) => Promise<unknown>;
 
 const read =
@@ -70,7 +77,7 @@ export async function benchDatabase(): Promise<void> {
     const readers = { [bareName]: read(bare), holdfast: read(db), ...withReleased(read) };
     const writers = { [bareName]: write(bare), holdfast: write(db), ...withReleased(write) };
 
-    const reads = await compare(readers);
+    const reads = await compareWithExtensions(cluster, readers);
     const replicaReads = await compare({
       [bareName]: read(bareReplica),
       'holdfast, fresh': read(db.replica()),
@@ -107,6 +114,25 @@ export async function benchDatabase(): Promise<void> {
   }
 }
 
+/** Adds reads of a second database on the same server, which has extensions and a trigger. */
+async function compareWithExtensions(
+  cluster: PostgresCluster,
+  readers: Readonly<Record<string, Operation>>,
+): Promise<ThroughputSummaryRow[]> {
+  await cluster.primary.ask('CREATE DATABASE extended');
+  const place = { url: cluster.place.url.replace(/\/postgres$/, '/extended') };
+  const schema = { owner: 'bench', migrations: [...migrations, ...extensionMigrations] };
+  const host = nodeHost({ faultsAllowed: false });
+
+  await using extended = await openDatabase<Tables>(place, { host, meter: new Meter(), schema });
+  await using released = await openReleased(place);
+  return await compare({
+    ...readers,
+    'holdfast, with extensions and a trigger': read(extended),
+    ...(released && { [`${releasedName}, with extensions and a trigger`]: read(released) }),
+  });
+}
+
 async function openReleased(place: DatabasePlace): Promise<Database<Tables> | undefined> {
   const root = process.env.BASELINE;
   if (root === undefined) return undefined;
@@ -124,7 +150,8 @@ const method = [
   "Holdfast records metrics. The transaction is an UPDATE and an INSERT, at each side's default isolation",
   'level: read committed for Kysely, serializable for Holdfast. For replica reads, bare Kysely reads one',
   'replica with no guarantee of freshness, and nothing writes meanwhile. Once the database has a function of',
-  "the user's, Holdfast resets each session after its use. `BASELINE` adds an earlier release's checkout.",
+  "the user's that is not a trigger's, Holdfast resets each session after its use. The extensions are",
+  "pgcrypto, pg_stat_statements and pg_trgm. `BASELINE` adds an earlier release's checkout.",
 ];
 
 function costFigure(what: string, measured: readonly ThroughputSummaryRow[]): string {

@@ -21,6 +21,40 @@ async function openWithSessions(
   return database;
 }
 
+const dates = (count: number): Date[] => listOf(count, (index) => new Date(Date.UTC(2030, 0, 1, index)));
+
+type Statement = (database: Database<AnyTables>, times: readonly Date[]) => Promise<unknown>;
+
+const statementsWithTimes: Readonly<Record<string, Statement>> = {
+  'a list of Dates after IN': (database, times) =>
+    database.selectFrom('sessions').selectAll().where('seen_at', 'in', times).execute(),
+  'conditions with Dates that are joined by OR': (database, times) =>
+    database
+      .selectFrom('sessions')
+      .selectAll()
+      .where((eb) => eb.or(times.map((seen_at, id) => eb.and({ id, seen_at }))))
+      .execute(),
+  'an insert of rows with Dates': (database, times) =>
+    database
+      .insertInto('sessions')
+      .values(times.map((seen_at, id) => ({ id, seen_at })))
+      .onConflict((conflict) => conflict.doNothing())
+      .execute(),
+};
+
+const timeCheckSubjects = Object.entries(statementsWithTimes).map(
+  ([name, run]): Subject => ({
+    name: `${name} on SQLite, CPU`,
+    unit: 'Dates',
+    sizes: [1, 50, 500],
+    async prepare(size, cleanup) {
+      const database = await openWithSessions(10, cleanup);
+      const times = dates(size);
+      return cpuTrialOf(() => run(database, times));
+    },
+  }),
+);
+
 /** Writes and statements, which are checked for a deleted file, a comparison of times and a `SET`. */
 export const storageSubjects: readonly Subject[] = [
   {
@@ -60,6 +94,7 @@ export const storageSubjects: readonly Subject[] = [
       });
     },
   },
+  ...timeCheckSubjects,
   {
     name: 'a SET and a read on PostgreSQL, CPU',
     unit: 'parameters',

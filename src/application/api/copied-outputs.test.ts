@@ -26,7 +26,7 @@ const calls = {
   'an item of a stream': async (shop) => (await Array.fromAsync(shop.watch()))[0],
 };
 
-/** The handlers send `stored`, as if they had read it from a table. Returns what arrived, or the error's code. */
+/** The handlers send `stored`, as if from a table. Returns what arrived, or the error's code. */
 async function arrivalOf(call, field, sent, stored) {
   const Shop = shopOf(field);
   const row = () => ({ value: stored, id: 1 });

@@ -94,7 +94,7 @@ function shiftedTimeIssuesAt(path: FieldPath, given: unknown, parsed: unknown): 
   return [{ path, message }];
 }
 
-/** Returns the texts of a time, its own first. A Date has three decimals, and an Instant as few as it needs. */
+/** Returns the texts of a time, its own first. A Date has three decimals, and an Instant the fewest. */
 function textsOf(time: unknown): string[] {
   if (time instanceof Date) {
     const text = time.toJSON() as string | null;

@@ -40,7 +40,7 @@ export class CallContext {
   calls: CallEnded[] | undefined;
   /** @internal What the handler threw, for the request's span. */
   thrown: unknown;
-  /** @internal The inputs of the operation or the saga that runs in this context, if they have a transform. */
+  /** @internal The inputs of the running operation or saga, if they have a transform. */
   earlierInputs: EarlierInputs | undefined;
   readonly #deadlineMs: number | undefined;
   #response: ResponseHeadersSentFlag | undefined;

@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-/** Chooses the database of `startServices` and `simulate`. Nothing else reads it, so it moves no stored data. */
+/** Chooses the database of `startServices` and `simulate`. Nothing else reads it, so it moves no data. */
 export const testDatabaseVariable = 'HOLDFAST_TEST_DATABASE';
 
 /** How a shell asks for the private server. */

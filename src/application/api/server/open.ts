@@ -15,7 +15,11 @@ import {
   operationEndpointOf,
   type UntypedOperationHandler,
 } from './operation.ts';
-import { repeatedTransformWarnings, transformingInputsOf } from './repeated-transforms.ts';
+import {
+  repeatedTransformWarnings,
+  servedBindingsOf,
+  transformingInputsOf,
+} from './repeated-transforms.ts';
 import { openRequestAuthenticator } from './users.ts';
 
 /** The options of `implement`, with their type parameters erased. */
@@ -92,9 +96,8 @@ export async function openTypedService(
 
     const components = { users, store, notifier, transfers, addresses };
     const parts = { ...options, api, context, scope, clients, ...components };
-    const inputsOfApi = transformingInputsOf(api, {});
-    const endpoints = bindings.map((each) =>
-      operationEndpointOf({ ...each, inputsOfApi }, handlers[each.name] as UntypedOperationHandler, parts),
+    const endpoints = servedBindingsOf(api).map((each) =>
+      operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts),
     );
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
 

@@ -1,6 +1,7 @@
 import { type Schema, sharedTransformsOf, transformsOf } from '../../../foundation/schema/index.ts';
 import type { TransactionDefinition } from '../../transactions/index.ts';
 import { type Api, failureDataSchemaOf } from '../contract.ts';
+import type { ServedBinding } from './failures.ts';
 
 interface NamedSchema {
   readonly name: string;
@@ -24,6 +25,11 @@ export function transformingInputsOf(api: Api, { sagas = {} }: Receivers): Schem
   const inputs = [...inputsOf(api, ''), ...Object.values(sagas).flatMap(withDescendants)];
   const schemas = new Set(inputs.flatMap(({ schema }) => schema ?? []));
   return [...schemas].filter((schema) => transformsOf(schema).length > 0);
+}
+
+export function servedBindingsOf(api: Api): ServedBinding[] {
+  const inputsOfApi = transformingInputsOf(api, {});
+  return api.bindings.map((binding) => ({ ...binding, inputsOfApi }));
 }
 
 /** Warns where a handler or a saga that passes on its values could have them transformed twice. */
@@ -58,8 +64,9 @@ function outputWarningsOf(api: Api): string[] {
   for (const output of inputs.length > 0 ? outputsOf(api) : []) {
     for (const input of inputs) {
       for (const { identity, path } of sharedTransformsOf(output.schema, input.schema)) {
+        const field = path.join('.') || 'the value';
         const text =
-          `The input of ${input.name} and ${output.name} share the transform of ${path.join('.') || 'the value'}. ` +
+          `The input of ${input.name} and ${output.name} share the transform of ${field}. ` +
           'A value that it would change again is refused after the handler has run: ' +
           'give the output a schema without the transform.';
         warningsByTransform.getOrInsert(identity, text);

@@ -26,7 +26,6 @@ export async function writeOperationStream(
   signal: AbortSignal,
   { host: { clock }, log }: ServiceContext,
 ): Promise<AsyncIterable<string>> {
-  const { name, operation } = binding;
   signal.addEventListener('abort', stop);
 
   let next: Promise<IteratorResult<unknown>> | undefined;
@@ -75,9 +74,7 @@ export async function writeOperationStream(
         }
 
         next = undefined;
-        const item =
-          (await validatedOutput(binding, operation.stream, result.value, `An item of ${name}`)) ?? null;
-        yield itemEvent(binding, item);
+        yield await itemEvent(binding, result.value);
       }
     } catch (thrown) {
       if (signal.aborted) return;
@@ -97,7 +94,10 @@ async function nextOf(iterator: AsyncIterator<unknown>): Promise<IteratorResult<
   return result;
 }
 
-function itemEvent({ operation }: Binding, item: unknown): string {
+async function itemEvent(binding: ServedBinding, given: unknown): Promise<string> {
+  const { name, operation } = binding;
+  const item = (await validatedOutput(binding, operation.stream, given, `An item of ${name}`)) ?? null;
+
   const id = operation.cursor && `id: ${encodeURIComponent(operation.cursor(item as never))}\n`;
   return `${id ?? ''}data: ${JSON.stringify(item)}\n\n`;
 }

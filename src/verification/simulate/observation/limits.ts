@@ -14,8 +14,8 @@ export const limits = {
   workPerOperation: 40_000,
   workPerStartedProcess: 500,
   /**
-   * On PostgreSQL a service's statements are messages, so the same trial has about three times the events. They
-   * count less, or a project would be explored less deeply there than on SQLite.
+   * On PostgreSQL a service's statements are messages, so a trial has many more events. They count less, or
+   * a project would be explored less deeply there than on SQLite.
    */
   workPerEventOnPostgres: 1 / 3,
   /**
