@@ -57,6 +57,7 @@ export interface CommandInvocation extends ConfigAndDataPaths {
     /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;
     readonly yes?: boolean | undefined;
+    readonly withoutPostgresql?: boolean | undefined;
     readonly compose?: boolean | undefined;
     readonly warm?: boolean | undefined;
     readonly cut?: string | undefined;

@@ -58,6 +58,8 @@ export const limits = {
   quotedErrorLengthMax: 2000,
   /** The maximum size of the manifest, and of the checksums, in a backup. */
   manifestBytesMax: 1 << 20,
+  /** An archive is read and written in pieces of this size. */
+  archiveChunkBytes: 1 << 18,
   portPollMs: 50,
   /**
    * Free ports are chosen below the ephemeral range. The system could give an ephemeral port to another
@@ -135,6 +137,10 @@ export const limits = {
   liveCopyAttemptsMax: 100,
   sqliteMomentAttemptsMax: 10_000,
   sqliteCopyPages: 10_000,
+  /** A smaller dump is written and loaded without a word about its progress. */
+  progressBytesMin: 1 << 20,
+  /** How often progress without a known end is printed, where it cannot be redrawn. */
+  progressLinePeriodMs: 5_000,
   /** Linux advances the times of files only once in each tick, which lasts up to 10 ms. */
   fileTimeResolutionMs: 12,
   /**

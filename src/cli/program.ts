@@ -5,7 +5,7 @@ import { loadEnvFile } from './env-file.ts';
 import { type CommandInvocation, exitCodes } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
 import type { TerminalOutput } from './terminal/output.ts';
-import { findConfigAndDataPaths } from './workspace.ts';
+import { commandOptionsOf, findConfigAndDataPaths } from './workspace.ts';
 
 /** The options of this command come from the systems, so parsing it needs the config. */
 export const loadTestCommandName = 'load';
@@ -64,6 +64,12 @@ function addCommand(parent: Command, nameAndArgs: string, summary: string): Comm
 
 function invocationOf(command: Command, surroundings: Surroundings): CommandInvocation {
   const options = command.optsWithGlobals<CommandInvocation['options']>();
+  // Services, and the processes that a command starts, print commands too.
+  const commandOptions = commandOptionsOf(options, surroundings.folder);
+  surroundings.environment.HOLDFAST_COMMAND_OPTIONS = commandOptions;
+  surroundings.out.commandOptions = commandOptions;
+  surroundings.err.commandOptions = commandOptions;
+
   return {
     ...surroundings,
     ...findConfigAndDataPaths(options, surroundings.folder),

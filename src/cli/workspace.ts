@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { shellQuote } from '../foundation/std/index.ts';
 
 /** The config that a command reads and the data folder that it uses. */
 export interface ConfigAndDataPaths {
@@ -34,6 +35,15 @@ export function findConfigAndDataPaths(
     config: configFile === undefined ? (configFileNames[0] ?? '') : displayPath(configFile, from),
     dataFolder: options.data === undefined ? join(home, '.holdfast') : resolve(from, options.data),
   };
+}
+
+/** Returns the options that select the same config and data from any folder, each after a space. */
+export function commandOptionsOf(options: ConfigAndDataPathOptions, from: string): string {
+  const given = (['config', 'data'] as const).flatMap((name) => {
+    const path = options[name];
+    return path === undefined ? [] : ` --${name} ${shellQuote(resolve(from, path))}`;
+  });
+  return given.join('');
 }
 
 export function missingConfigMessage(

@@ -8,8 +8,9 @@ import { buffer, text } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { create, entries, WriteEntry } from 'tar';
 import { afterAll, expect, it } from 'vitest';
-import { readBackupArchive, verifyBackupArchive, writeBackupArchive } from './archive.ts';
+import { readBackupArchive, writeBackupArchive } from './archive.ts';
 import { archiveEntryFromText } from './entries.ts';
+import { verifyBackupArchive } from './verify.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-archive-'));
 const file = join(folder, 'a.tgz');
@@ -56,6 +57,8 @@ it('returns what was written, also with long and non-ASCII paths and empty files
     identities: new Map(),
     hasServiceData: true,
     logs: [],
+    records: new Map(),
+    sqliteNames: new Set(),
     filledStores: new Set(['data']),
   });
   expect(await contentsOf(file)).toEqual({ [`data/${long}`]: 'one', 'data/nothing': '' });

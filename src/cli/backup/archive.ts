@@ -2,6 +2,7 @@
 //
 //   manifest.json     what the archive is, and the names of its stores
 //   <store>/<path>    the files and folders of each store, one store after the other; no links
+//   postgresql/<n>.*  for each database at a DATABASE_URL, its table of contents and its dump
 //   checksums.json    a SHA-256 of the manifest, and for each store one of its paths, modes and contents
 //
 // The checksums come last so that the archive is written in one pass, with constant memory.
@@ -9,25 +10,35 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
 import { pipeline, Readable } from 'node:stream';
-import * as consumers from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { createGunzip, createGzip } from 'node:zlib';
 import { entries, type ReadEntry } from 'tar';
 import * as z from 'zod';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import {
-  type DataIdentity,
-  identityFileName,
-  type RecordedPlace,
-} from '../../storage/data-folder/index.ts';
+import type { StoredDatabaseRecord } from '../../storage/data-folder/index.ts';
 import { limits } from '../limits.ts';
 import { type ArchiveEntry, archiveEntryFromText, archiveEntryOf, tarBytesOf } from './entries.ts';
-import { isLogJournalFile, readStoredLog, type StoredLog } from './stored-logs.ts';
 
 const version = 1;
 const format = 'holdfast-backup';
 const manifestPath = 'manifest.json';
 const checksumsPath = 'checksums.json';
+
+/** The store of the dumps. It is the last one. */
+export const dumpStore = 'postgresql';
+
+export const dumpEntryNamesOf = (index: number): { contents: string; dump: string } => ({
+  contents: `${index + 1}.contents`,
+  dump: `${index + 1}.dump`,
+});
+
+/** It has no URL, so that a restore cannot write to a server that it was not given. */
+const dumpedDatabase = z.object({
+  name: z.string(),
+  services: z.array(z.string()),
+  tableCount: z.int(),
+});
+
+export type DumpedDatabase = z.infer<typeof dumpedDatabase>;
 
 const versioned = z.object({ format: z.literal(format), version: z.int() });
 const schema = z.object({
@@ -41,22 +52,12 @@ const schema = z.object({
   createdAt: z.iso.datetime(),
   stores: z.array(z.string().regex(/^\w[\w-]*$/)),
   /** The records in the data folder's `places`, which is no store. */
-  places: z.record(z.string().regex(/^\w[\w-]*$/), z.custom<RecordedPlace>()).optional(),
+  places: z.record(z.string().regex(/^\w[\w-]*$/), z.custom<StoredDatabaseRecord>()).optional(),
+  /** The databases in the store of the dumps, in its order. */
+  databases: z.array(dumpedDatabase).optional(),
 });
 
 export type BackupManifest = z.infer<typeof schema>;
-
-export interface VerifiedBackupManifest extends BackupManifest {
-  /** The major version of PostgreSQL, if the archive contains a PostgreSQL base backup. */
-  readonly postgresVersion: string | undefined;
-  /** The identity of the data in each store that has one. */
-  readonly identities: ReadonlyMap<string, DataIdentity>;
-  /** The stores that have more than hidden files. */
-  readonly filledStores: ReadonlySet<string>;
-  /** Whether any file is data of a service, and not only a secret, a record or a database of the platform. */
-  readonly hasServiceData: boolean;
-  readonly logs: readonly StoredLog[];
-}
 
 /**
  * Consumes the entries of one store (a top-level folder of the archive). Their paths are relative to that
@@ -69,11 +70,14 @@ export async function writeBackupArchive(
   manifest: BackupManifest,
   entriesOf: (store: string) => AsyncIterable<ArchiveEntry>,
 ): Promise<void> {
+  let hasReachedDumps = false;
+
   async function* all(): AsyncIterable<ArchiveEntry> {
     const text = `${JSON.stringify({ format, version, ...manifest }, null, 2)}\n`;
     const checksums = { [manifestPath]: sha256(text) } as Record<string, string>;
     yield archiveEntryFromText(manifestPath, text);
     for (const store of manifest.stores) {
+      hasReachedDumps ||= store === dumpStore;
       const hash = createHash('sha256');
       for await (const entry of entriesOf(store)) {
         yield { ...hashed(entry, hash), path: `${store}/${entry.path}` };
@@ -82,58 +86,29 @@ export async function writeBackupArchive(
     }
     yield archiveEntryFromText(checksumsPath, `${JSON.stringify(checksums, null, 2)}\n`);
   }
-  // Fast compression is used, because the services are stopped while the archive is written.
-  await file.writeFile(pipeline(Readable.from(tarBytesOf(all())), createGzip({ level: 1 }), () => {}));
+
+  const bytes = tarBytesOf(all())[Symbol.asyncIterator]();
+  async function* bytesUntil(isDone: () => boolean): AsyncIterable<Uint8Array> {
+    while (!isDone()) {
+      const { done, value } = await bytes.next();
+      if (done) return;
+      yield value;
+    }
+  }
+  // A gzip file may have several members, which are read as one stream.
+  const writeMember = (level: number, isDone: () => boolean): Promise<void> => {
+    const gzip = createGzip({ level, chunkSize: limits.archiveChunkBytes });
+    return file.writeFile(pipeline(Readable.from(bytesUntil(isDone)), gzip, () => {}));
+  };
+
+  // Fast compression is used, because the services may be stopped meanwhile. A dump is compressed already.
+  await writeMember(1, () => hasReachedDumps);
+  if (hasReachedDumps) await writeMember(0, () => false);
   await file.sync();
 }
 
-/** Reads the whole archive. Throws `invalid_argument` with a sentence about `name` unless it is intact. */
-export async function verifyBackupArchive(file: FileHandle, name: string): Promise<VerifiedBackupManifest> {
-  let postgresVersion: string | undefined;
-  const identities = new Map<string, DataIdentity>();
-  const filledStores = new Set<string>();
-  const logs: StoredLog[] = [];
-  let hasServiceData = false;
-  try {
-    const manifest = await readBackupArchive(file, async (store, stored) => {
-      for await (const { path, body } of stored) {
-        if (!path.startsWith('.')) filledStores.add(store);
-        if (body === undefined) continue;
-        hasServiceData ||= isServiceData(store, path);
-        if (path === 'PG_VERSION') postgresVersion = (await consumers.text(body)).trim();
-        else if (path === identityFileName)
-          identities.set(store, (await consumers.json(body)) as DataIdentity);
-        else if (isPostgresControlFile(store, path))
-          identities.set(store, postgresIdentityOf(await consumers.buffer(body)));
-        else if (isLogJournalFile(path)) logs.push(...(await readStoredLog(store, path, body)));
-        else for await (const _ of body);
-      }
-    });
-    return { ...manifest, postgresVersion, identities, filledStores, hasServiceData, logs };
-  } catch (error) {
-    const isCut = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
-    const damage = isCut ? 'is truncated' : `is corrupt (${describeError(error)})`;
-    const problem = error instanceof Refusal ? error.message : damage;
-    throw new HoldfastError('invalid_argument', `${name} ${problem}.`);
-  }
-}
-
-/** The revocations of the gateway and of `serve` mean nothing without the services' users. */
-const isServiceData = (store: string, path: string): boolean =>
-  store !== 'secrets' && !path.startsWith('.') && !/(^|\/)(gateway|holdfast)\.sqlite[^/]*$/.test(path);
-
-/** The store `engines` has a folder for each server of one cluster. */
-const isPostgresControlFile = (store: string, path: string): boolean =>
-  store === 'engines' ? path.endsWith('/global/pg_control') : path === 'global/pg_control';
-
-/** The control file begins with the identifier that `initdb` gave the cluster. */
-const postgresIdentityOf = (control: Buffer): DataIdentity => ({
-  id: control.toString('hex', 0, 8),
-  isInherited: false,
-});
-
 /** An invalid archive. The message continues a sentence that begins with the archive's name. */
-class Refusal extends Error {}
+export class ArchiveRefusal extends Error {}
 
 /**
  * Passes each store (a top-level folder of the archive) to `read`. It throws only when it reaches a corrupt
@@ -146,7 +121,7 @@ export async function readBackupArchive(
   const { buffer: magic } = await file.read(Buffer.alloc(2), 0, 2, 0);
   if (magic.toString('hex') !== '1f8b') throw foreign();
 
-  const bytes = pipeline(chunksOf(file), createGunzip(), () => {});
+  const bytes = pipeline(chunksOf(file), createGunzip({ chunkSize: limits.archiveChunkBytes }), () => {});
   const reader = entries(bytes.iterator({ destroyOnReturn: false }), { strict: true });
   let { value: next } = await reader.next().catch((error) => {
     throw bytes.errored ? error : foreign();
@@ -171,7 +146,7 @@ export async function readBackupArchive(
     checksums[store] = hash.digest('hex');
   }
 
-  if (next === undefined) throw new Refusal('is truncated');
+  if (next === undefined) throw new ArchiveRefusal('is truncated');
   const recorded = await textOf(next, checksumsPath);
   if (recorded === undefined) throw unsafe(next);
   if (!isDeepStrictEqual(JSON.parse(recorded), checksums)) throw new Error('its checksums do not match');
@@ -188,17 +163,21 @@ function parseManifest(text: string | undefined): BackupManifest {
   const found = versioned.safeParse(json).data?.version;
   if (found === undefined) throw foreign();
   if (found !== version) {
-    throw new Refusal(`has format version ${found}, and this Holdfast reads ${version}: use a newer one`);
+    throw new ArchiveRefusal(
+      `has format version ${found}, and this Holdfast reads ${version}: use a newer one`,
+    );
   }
   const manifest = schema.safeParse(json).data;
   if (manifest === undefined) throw new Error('its manifest is invalid');
   return manifest;
 }
 
-const foreign = (): Refusal => new Refusal('is not an archive of holdfast backup');
+const foreign = (): ArchiveRefusal => new ArchiveRefusal('is not an archive of holdfast backup');
 
-const unsafe = ({ path }: ReadEntry): Refusal =>
-  new Refusal(`has the entry ${JSON.stringify(path)}, which is not a file or folder inside its stores`);
+const unsafe = ({ path }: ReadEntry): ArchiveRefusal =>
+  new ArchiveRefusal(
+    `has the entry ${JSON.stringify(path)}, which is not a file or folder inside its stores`,
+  );
 
 const isInside = (path: string): boolean =>
   path.split(/[/\\]/).every((part) => !['', '.', '..'].includes(part));
@@ -225,7 +204,8 @@ function hashed(entry: ArchiveEntry, hash: Hash): ArchiveEntry {
  */
 async function* chunksOf(file: FileHandle): AsyncIterable<Uint8Array> {
   for (let position = 0; ;) {
-    const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });
+    const buffer = Buffer.allocUnsafe(limits.archiveChunkBytes);
+    const { bytesRead } = await file.read({ buffer, position });
     if (bytesRead === 0) return;
     position += bytesRead;
     yield buffer.subarray(0, bytesRead);

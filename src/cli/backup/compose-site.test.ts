@@ -23,7 +23,7 @@ it('finds outside databases in the config, in the Compose file and at the gatewa
     { run: async () => JSON.stringify({ name: 'shop', services }) },
     specs,
   );
-  expect(site.elsewhere).toEqual(['config-1 (PostgreSQL)', 'file-1 (PostgreSQL)', 'gateway (PostgreSQL)']);
+  expect([...site.elsewhere.keys()]).toEqual(['config-1', 'file-1', 'gateway']);
 });
 
 it('refuses a backup of another major version of PostgreSQL', async () => {

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { limits } from '../limits.ts';
 import type { ArchiveEntry } from './entries.ts';
 
 /**
@@ -23,7 +24,7 @@ export async function* readFolderTree(
 }
 
 async function* contentOf(file: string): AsyncIterable<Uint8Array> {
-  yield* createReadStream(file);
+  yield* createReadStream(file, { highWaterMark: limits.archiveChunkBytes });
 }
 
 /** Writes entries into a new folder. They are on the disk when it resolves. */

@@ -65,8 +65,12 @@ export function changedPaths(before: FileListing, after: FileListing): string[] 
   return [...paths].filter((path) => before.get(path)?.version !== after.get(path)?.version);
 }
 
-/** Rejects with `aborted` if a file keeps changing. */
-export async function copyOneMoment(list: () => FileListing, destination: string): Promise<void> {
+/** Rejects with `aborted` if a file keeps changing. The last call of `pinOthers` is at the copied moment. */
+export async function copyOneMoment(
+  list: () => FileListing,
+  destination: string,
+  pinOthers?: () => Promise<void>,
+): Promise<void> {
   let copied: FileListing = new Map();
   let listing = list();
 
@@ -80,7 +84,10 @@ export async function copyOneMoment(list: () => FileListing, destination: string
     const databases = [...copied].filter(([, { kind }]) => kind === 'open database');
     const moment = new SqliteMoment();
     try {
-      await moment.pin(databases.map(([, { source }]) => source));
+      await moment.pin(
+        databases.map(([, { source }]) => source),
+        pinOthers,
+      );
       listing = list();
       if (changedPaths(copied, listing).length > 0) continue;
 

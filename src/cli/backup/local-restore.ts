@@ -12,14 +12,18 @@ import {
 import { dirname, join } from 'node:path';
 import { must } from '../../foundation/std/index.ts';
 import {
+  type DataHome,
   isSqliteFileInUse,
+  readDatabaseRecord,
   restoreIdFileName,
   restoreMarkerPathOf,
+  writeDatabaseRecord,
 } from '../../storage/data-folder/index.ts';
 import { commandError } from '../invocation.ts';
 import type { BackupStoreReader } from './archive.ts';
 import { syncFolder, writeFolderTree } from './files.ts';
 import { entryNamesOf, type LocalStore, stagingFolderName } from './local-stores.ts';
+import type { RestoredDatabases } from './site.ts';
 
 const pathsIn = (store: LocalStore): string[] =>
   entryNamesOf(store).map((name) => join(store.folder, name));
@@ -85,5 +89,21 @@ export async function replaceLocalStores(
     }
   } finally {
     for (const store of stores) remove(stagedOf(store));
+  }
+}
+
+/** Points the restored records at the databases that have got the dumps, and away from the former ones. */
+export function recordRestoredDatabases(homes: readonly DataHome[], databases: RestoredDatabases): void {
+  const { restoreId, locations } = databases;
+  for (const [service, location] of locations) {
+    const home = homes.find((each) => readDatabaseRecord(each, service) !== undefined);
+    // Without a record, the service may have no database at all.
+    if (home === undefined) continue;
+
+    const hasStarted = readDatabaseRecord(home, service)?.state !== 'accepted';
+    const record = hasStarted
+      ? ({ state: 'in use', restoreId } as const)
+      : ({ state: 'accepted' } as const);
+    writeDatabaseRecord(home, service, { ...record, location });
   }
 }

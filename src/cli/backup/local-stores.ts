@@ -5,8 +5,8 @@ import {
   copiedFolderName,
   dataFolderEntries,
   identityFileName,
-  placesFolderName,
   realPathOf,
+  recordsFolderName,
   restoreIdFileName,
   restoreMarkerPathOf,
 } from '../../storage/data-folder/index.ts';
@@ -29,7 +29,7 @@ export const dataDirStore = 'data-dir';
 export const stagingFolderName = '.restored';
 
 /** The entries that describe a store's data, and are copied with it. */
-const recordEntries: readonly string[] = [identityFileName, restoreIdFileName, placesFolderName];
+const recordEntries: readonly string[] = [identityFileName, restoreIdFileName, recordsFolderName];
 
 export const hasData = (store: LocalStore): boolean =>
   entryNamesOf(store).some((name) => !recordEntries.includes(name));

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { loadTopology } from '../../operations/topology/index.ts';
 import { DockerCompose } from '../compose/docker.ts';
-import type { CommandInvocation } from '../invocation.ts';
+import { type CommandInvocation, UsageError } from '../invocation.ts';
 import { loadProject } from '../project.ts';
 import { findConfigAndDataPaths } from '../workspace.ts';
 import { ComposeDataLocation } from './compose-site.ts';
@@ -17,6 +17,9 @@ export async function openProjectDataLocation(
 ): Promise<ProjectDataLocation | undefined> {
   const { options, folder, environment } = invocation;
   if (options.compose) {
+    if (options.withoutPostgresql)
+      throw new UsageError('--without-postgresql does not apply to --compose.');
+
     const { configFile } = findConfigAndDataPaths(options, folder);
     const compose = new DockerCompose(configFile ? dirname(configFile) : folder, environment);
     // A Compose stack uses the config inside its image, so a missing or invalid config in this folder must

@@ -27,11 +27,11 @@ export interface BackupPauseHelperReport {
 /**
  * Runs `work` between the `stop` and `start` commands. A process in its own session runs both sets, so that
  * they run in order and to the end even if this one is killed. Resolves to the error of the `start` commands,
- * if any.
+ * if any. `work` may call `resume` to have them run before it ends.
  */
 export async function runWithServicesStopped(
   order: BackupPauseHelperArguments,
-  work: () => Promise<void>,
+  work: (resume: () => void) => Promise<void>,
 ): Promise<string | undefined> {
   const guard = fork(new URL('./main.ts', import.meta.url), [JSON.stringify(order)], {
     detached: true,
@@ -44,14 +44,20 @@ export async function runWithServicesStopped(
   const gone = once(guard, 'disconnect').then(() => [lost]);
   const report = async (): Promise<BackupPauseHelperReport> =>
     (await Promise.race([once(guard, 'message'), gone]))[0];
-  let started: BackupPauseHelperReport;
+
+  let restart: Promise<BackupPauseHelperReport> | undefined;
+  const resume = (): Promise<BackupPauseHelperReport> => {
+    if (restart === undefined) guard.send('start', () => {});
+    restart ??= report();
+    return restart;
+  };
+
   try {
     const { problem } = await report();
     if (problem) throw new HoldfastError('unavailable', `The services could not be stopped: ${problem}`);
-    await work();
+    await work(resume);
   } finally {
-    guard.send('start', () => {});
-    started = await report();
+    await resume();
   }
-  return started.problem;
+  return (await resume()).problem;
 }

@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { describeError } from '../../foundation/std/index.ts';
 import { commandError } from '../invocation.ts';
-import { type VerifiedBackupManifest, verifyBackupArchive } from './archive.ts';
 import { serviceWithNewLog } from './stored-logs.ts';
+import { type VerifiedBackupManifest, verifyBackupArchive } from './verify.ts';
 
 const remedy = 'move that file away, or choose another name.';
 
@@ -27,26 +27,82 @@ export function checkSameData(
   replaced: VerifiedBackupManifest,
   next: VerifiedBackupManifest,
 ): void {
-  // A Compose stack has a store for each instance, and its instances may change.
-  const stores = [...replaced.filledStores].filter(
-    (store) => next.kind === 'up' || next.stores.includes(store),
-  );
+  const refusal = (
+    what: string,
+    advice = `If your data was lost, restore that backup, or else ${remedy}`,
+  ): Error => commandError(`${file} is a backup of ${what}, made at ${replaced.createdAt}. ${advice}`);
+  const once = (cause: string): string =>
+    `${cause} If you intend that, move that file away once. If your data was lost, restore that backup.`;
+  if (replaced.kind !== next.kind) throw refusal('other data');
 
-  const isSame = (store: string): boolean => {
-    if (!next.filledStores.has(store)) return false;
+  const dropped = servicesWithDroppedDump(replaced, next);
+  if (dropped.length > 0) {
+    const cause = dropped.some((service) => isOnPostgres(next, service))
+      ? 'A backup that leaves PostgreSQL out does not replace it.'
+      : 'That data is no longer in use, so this backup lacks it.';
+    throw refusal(`the PostgreSQL data of ${dropped.join(', ')}`, once(cause));
+  }
 
-    const before = replaced.identities.get(store);
-    const now = next.identities.get(store);
-    if (before !== undefined) return before.id === now?.id;
-    return replaced.project === next.project && now?.isInherited !== false;
-  };
-  const refusal = (what: string): Error =>
-    commandError(
-      `${file} is a backup of ${what}, made at ${replaced.createdAt}. ` +
-        `If your data was lost, restore that backup, or else ${remedy}`,
-    );
-  if (replaced.kind !== next.kind || !stores.every(isSame)) throw refusal('other data');
+  const moved = next.kind === 'up' ? servicesMovedSince(replaced, next) : [];
+  const beforeMove = `${moved.join(', ')} from before the move to PostgreSQL`;
+  if (moved.some((service) => !dumpedServicesOf(next).includes(service)))
+    throw refusal(beforeMove, once('A backup that leaves PostgreSQL out does not replace it.'));
+
+  if (!hasSameStores(replaced, next, moved.length > 0)) {
+    const cause = 'The data has had a new identity since, as after db accept, or after db copy of 0.12.0.';
+    throw moved.length > 0 ? refusal(beforeMove, once(cause)) : refusal('other data');
+  }
 
   const service = serviceWithNewLog(replaced, next);
   if (service !== undefined) throw refusal(`other data, with another replicated log of ${service}`);
+}
+
+const dumpedServicesOf = ({ databases = [] }: VerifiedBackupManifest): string[] =>
+  databases.flatMap(({ services }) => services);
+
+function isOnPostgres({ records }: VerifiedBackupManifest, service: string): boolean {
+  const record = records.get(service);
+  return record !== undefined && 'database' in record.location;
+}
+
+/** A service that has left the config does not count while its neighbours are dumped. */
+function servicesWithDroppedDump(replaced: VerifiedBackupManifest, next: VerifiedBackupManifest): string[] {
+  const dumped = dumpedServicesOf(next);
+  return dumpedServicesOf(replaced).filter(
+    (service) => dumped.length === 0 || (next.services.includes(service) && !dumped.includes(service)),
+  );
+}
+
+/** Returns the services that `replaced` has in SQLite, and that are on PostgreSQL now. */
+function servicesMovedSince(replaced: VerifiedBackupManifest, next: VerifiedBackupManifest): string[] {
+  return next.services.filter((service) => {
+    const wasOnSqlite = replaced.records.has(service)
+      ? !isOnPostgres(replaced, service)
+      : replaced.sqliteNames.has(service);
+    return wasOnSqlite && isOnPostgres(next, service);
+  });
+}
+
+function hasSameStores(
+  replaced: VerifiedBackupManifest,
+  next: VerifiedBackupManifest,
+  hasMoved: boolean,
+): boolean {
+  // The identity of a dump is in a store that may have nothing else.
+  const identified = dumpedServicesOf(replaced).length > 0 ? replaced.identities.keys() : [];
+  // A Compose stack has a store for each instance, and its instances may change.
+  const stores = [...replaced.filledStores, ...identified].filter(
+    (store) => next.kind === 'up' || next.stores.includes(store),
+  );
+
+  return stores.every((store) => {
+    const isEmptied = replaced.filledStores.has(store) && !next.filledStores.has(store);
+    const now = next.identities.get(store);
+    // A move takes the SQLite files out of their store, and leaves its identity.
+    if (isEmptied && (!hasMoved || now === undefined)) return false;
+
+    const before = replaced.identities.get(store);
+    if (before !== undefined) return before.id === now?.id;
+    return replaced.project === next.project && now?.isInherited !== false;
+  });
 }

@@ -13,13 +13,17 @@ import { limits } from '../limits.ts';
 export class SqliteMoment {
   readonly #databases = new Map<string, DatabaseSync>();
 
-  /** Rejects with `aborted` if the files are never still for long enough. */
-  async pin(files: readonly string[]): Promise<void> {
+  /**
+   * Rejects with `aborted` if the files are never still for long enough. `pinOthers` runs between the two
+   * passes, so its last run is at the same moment.
+   */
+  async pin(files: readonly string[], pinOthers?: () => Promise<void>): Promise<void> {
     const readers = files.map((file) => this.#open(file));
     const databases = [...this.#databases.values()];
 
     for (let attempt = 0; attempt < limits.sqliteMomentAttemptsMax; attempt++) {
       const before = readers.map((readVersion) => readVersion());
+      if (pinOthers !== undefined) await pinOthers();
       for (const database of databases) database.exec('BEGIN');
       if (readers.every((readVersion, index) => readVersion() === before[index])) return;
 

@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { extract } from 'tar';
 import { expect, it, onTestFinished } from 'vitest';
-import { verifyBackupArchive, writeBackupArchive } from './archive.ts';
+import { writeBackupArchive } from './archive.ts';
 import { readFolderTree } from './files.ts';
 import { checkSameData } from './same-data.ts';
+import { verifyBackupArchive } from './verify.ts';
 
 /** The replicas of two logs, as releases wrote them. Those of the toy store have no snapshot. */
 const orders = ['systems/toystore/testdata/0.11.0.tgz', 'order-1'];

@@ -120,6 +120,7 @@ export const faultCommands: readonly BuiltinCommand[] = [
       ['--compose', 'a backup: into the Compose stack, not the data folder of up'],
       ['--yes', 'a backup: replace existing data without asking'],
       ['--name <project>', 'a backup: accept one of this other project'],
+      ['--without-postgresql', 'a backup: only its files, and no database at DATABASE_URL'],
     ],
     load: async () => (await import('../commands/restore.ts')).runRestoreCommand,
   },

@@ -1,15 +1,28 @@
 import { dirname } from 'node:path';
-import { claimData, dataDirOf, dataHomeAt, listRecordedPlaces } from '../../storage/data-folder/index.ts';
-import { ServicePlaceRecord } from '../../storage/database/place-record/index.ts';
+import { coordinationMigrationOwner } from '../../servers/serve/index.ts';
+import {
+  claimData,
+  type DataHome,
+  dataDirOf,
+  dataHomeAt,
+  describeLocation,
+  findCopiedFile,
+  isSqliteFileGone,
+  listStoredRecords,
+  moveFileBack,
+} from '../../storage/data-folder/index.ts';
+import { type Acceptance, ServiceDatabaseRecord } from '../../storage/database/database-record/index.ts';
 import { DevelopmentPostgres } from '../development-postgres.ts';
 import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import { requireProject } from '../project.ts';
+import { coordinationFileOf } from './db-coordination.ts';
 import { servicesOnDevelopmentPostgres } from './db-engines.ts';
 import { databaseOwnerVariablesOf, serviceSpecsOf, unlistedVariablesOf } from './db-settings.ts';
 
 /**
- * `holdfast db accept`: lets services go on in the databases that they would now open, even empty ones. A
- * service that no config lists, such as an embedded one, is known by its record.
+ * `holdfast db accept`: lets services go on in the databases that they would now open, even empty ones, or
+ * leads them back to the files that `db copy` has moved aside. A service that no config lists, such as an
+ * embedded one, is known by its record.
  */
 export async function acceptDatabases(invocation: CommandInvocation): Promise<number> {
   const { args, options, configFile, dataFolder, environment, out } = invocation;
@@ -25,11 +38,11 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
   // Relative paths in the variables begin where the services run.
   process.chdir(home);
 
-  const recordOf = (name: string): ServicePlaceRecord | undefined =>
-    ServicePlaceRecord.read(name, listed.get(name) ?? unlistedVariablesOf(name, invocation, dataDir));
+  const recordOf = (name: string): ServiceDatabaseRecord | undefined =>
+    ServiceDatabaseRecord.read(name, listed.get(name) ?? unlistedVariablesOf(name, invocation, dataDir));
   const known = hasConfig
     ? [...listed.keys()]
-    : Object.keys(listRecordedPlaces(dataHomeAt(dataFolder, dataDir)));
+    : Object.keys(listStoredRecords(dataHomeAt(dataFolder, dataDir)));
   const unknown = named.find((name) => !listed.has(name) && !recordOf(name)?.isKnown);
   if (unknown !== undefined) {
     const hint =
@@ -50,11 +63,35 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
       listed.set(name, { ...listed.get(name), ...(await development.variablesOf(name)) });
   }
 
+  const isGoingBack = names.some((name) => recordOf(name)?.hasWayBack);
+  if (isGoingBack && project !== undefined)
+    moveCoordinationFileBack(dataHomeAt(dataFolder, dataDir), coordinationFileOf(project, environment));
+
   const lines = names.flatMap((name) => {
-    const place = recordOf(name)?.accept();
-    return place === undefined ? [] : `${name} will use ${place}. No data was copied or deleted.`;
+    const acceptance = recordOf(name)?.accept();
+    return acceptance === undefined ? [] : acceptanceText(name, acceptance);
   });
 
   out.lines(lines.length > 0 ? lines : ['There is nothing to accept: no service would leave its data.']);
+  if (isGoingBack) {
+    out.line(
+      'What was written to PostgreSQL stays there. No backup of SQLite replaces an archive that has that ' +
+        'data, so move such a file away once.',
+    );
+  }
   return exitCodes.fine;
+}
+
+/** The revocations of `serve` return before the services, so that no revoked token is ever valid again. */
+function moveCoordinationFileBack(home: DataHome, file: string | undefined): void {
+  const copied = file === undefined ? undefined : findCopiedFile(home, coordinationMigrationOwner, file);
+  if (copied !== undefined) moveFileBack(copied);
+}
+
+function acceptanceText(name: string, { kind, location }: Acceptance): string {
+  const use = `${name} will use ${describeLocation(location)}`;
+  if (kind === 'went back') return `${use} again, with the rows that it had before the copy.`;
+
+  const isEmpty = 'file' in location && isSqliteFileGone(location.file);
+  return `${use}${isEmpty ? ', and starts empty there' : ''}. No data was copied or deleted.`;
 }

@@ -2,8 +2,8 @@ import { cpSync, existsSync, mkdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { claimData, dataDirOf, isSqliteFileInUse } from '../../storage/data-folder/index.ts';
+import { ServiceDatabaseRecord } from '../../storage/database/database-record/index.ts';
 import { databasePlace } from '../../storage/database/index.ts';
-import { ServicePlaceRecord } from '../../storage/database/place-record/index.ts';
 import { DevelopmentPostgres, hasDevelopmentDatabase } from '../development-postgres.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 import type { LoadedProject } from '../project.ts';
@@ -51,10 +51,10 @@ export async function resetDatabases(
     moveAside(files, aside);
     for (const spec of chosen.filter(({ service }) => files.has(service))) {
       const variables = placeVariablesOf(spec, project, environment);
-      ServicePlaceRecord.read(spec.service, {
+      ServiceDatabaseRecord.read(spec.service, {
         ...variables,
         DATABASE_FILE: files.get(spec.service),
-      })?.accept();
+      })?.accept('reset');
     }
     if (files.size > 0)
       out.line(

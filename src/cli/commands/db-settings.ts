@@ -5,7 +5,7 @@ import {
   dataDirOf,
   dataHomeOf,
   listDataClaims,
-  readRecordedPlace,
+  readDatabaseRecord,
 } from '../../storage/data-folder/index.ts';
 import { databaseOwnersOf } from '../backup/site.ts';
 import type { CommandInvocation } from '../invocation.ts';
@@ -70,7 +70,7 @@ export function placeVariablesOf(
   const dataDir = dataDirOf(environment, dirname(configFile));
   const hasFileIn = (folder: string): boolean => existsSync(join(folder, `${owner}.sqlite`));
   const isKnownIn = (folder: string): boolean =>
-    hasFileIn(folder) || readRecordedPlace({ dataFolder, dataDir: folder }, owner) !== undefined;
+    hasFileIn(folder) || readDatabaseRecord({ dataFolder, dataDir: folder }, owner) !== undefined;
   const usesDataDir = dataDir !== undefined && (isKnownIn(dataDir) || !hasFileIn(folderOfUp));
   const data = usesDataDir ? dataDir : folderOfUp;
 
@@ -96,7 +96,7 @@ export function databaseVariablesOf(
   const home = dataHomeOf(variables);
   if (isUpRunning(project.dataFolder) || variables.DATABASE_FILE || home === undefined) return variables;
 
-  const recorded = readRecordedPlace(home, spec.service);
+  const recorded = readDatabaseRecord(home, spec.service)?.location;
   const hasLastFile = recorded !== undefined && 'file' in recorded && existsSync(recorded.file);
   return hasLastFile ? { ...variables, DATABASE_FILE: recorded.file } : variables;
 }

@@ -1,11 +1,17 @@
 import { statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { resolve } from 'node:path';
-import { createInterface } from 'node:readline';
+import { dirname, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
-import { type BackupManifest, readBackupArchive, verifyBackupArchive } from '../backup/archive.ts';
+import {
+  type BackupManifest,
+  type BackupStoreReader,
+  dumpStore,
+  readBackupArchive,
+} from '../backup/archive.ts';
 import { openProjectDataLocation } from '../backup/open-site.ts';
-import type { ProjectDataLocation } from '../backup/site.ts';
+import type { PostgresRestore } from '../backup/postgres-restore.ts';
+import { describeElsewhere, elsewhereExcept, type ProjectDataLocation } from '../backup/site.ts';
+import { verifyBackupArchive } from '../backup/verify.ts';
 import {
   type CliCommandHandler,
   type CommandInvocation,
@@ -14,6 +20,8 @@ import {
   UsageError,
 } from '../invocation.ts';
 import { runProcessAction } from './act.ts';
+import { confirm } from './confirm.ts';
+import { databaseOwnerVariablesOf } from './db-settings.ts';
 
 /**
  * `holdfast restore <file>` restores a backup. Given instance or service names, which have no dot or slash,
@@ -21,7 +29,8 @@ import { runProcessAction } from './act.ts';
  */
 export const runRestoreCommand: CliCommandHandler = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
-  const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));
+  const hasBackupOption = options.compose || options.yes || options.name || options.withoutPostgresql;
+  const isBackup = hasBackupOption || args.some((arg) => /[./\\]/.test(arg));
   if (!isBackup) return runProcessAction('restore', invocation);
   const [name = ''] = args;
   if (args.length > 1) throw new UsageError(`Restore one archive, not ${args.length}.`);
@@ -35,20 +44,35 @@ export const runRestoreCommand: CliCommandHandler = async (invocation) => {
     if (site.contains?.(file))
       throw commandError(`${name} is inside the data that it would replace: move it.`);
 
-    const archive = await open(file);
+    await using resources = new AsyncDisposableStack();
+    const archive = resources.use(await open(file));
     const manifest = await verifyBackupArchive(archive, name);
     checkFit(name, manifest, site, options.name);
-    const plan = await site.planRestore(manifest);
+    const stores = manifest.stores.filter((store) => store !== dumpStore);
+    const plan = await site.planRestore({ ...manifest, stores });
+    const postgres = await openPostgres(site, manifest, invocation, resources);
+
     const backup = `the backup of ${manifest.createdAt}`;
     if (plan.hasData) await confirm(`This replaces all data in ${site.name} with ${backup}.`, invocation);
     isReplacing = true;
-    const next = await plan.replace((reader) => readBackupArchive(archive, reader));
-    await archive.close();
+    const read = (readFiles: BackupStoreReader): Promise<unknown> =>
+      readBackupArchive(archive, async (store, entries) => {
+        if (store !== dumpStore) await readFiles(store, entries);
+        else if (postgres !== undefined) await postgres.load(entries, out);
+        else for await (const { body = [] } of entries) for await (const _ of body);
+      });
+    const next = await plan.replace(read, postgres?.restored);
+    await postgres?.end();
     site.recordBackup?.(manifest.createdAt);
+
     out.line(`Restored ${backup}. ${next}`);
-    if (site.elsewhere.length > 0) {
-      err.line(`The databases of ${site.elsewhere.join(', ')} are kept elsewhere, and were not restored.`);
-    }
+    if (postgres !== undefined)
+      out.line(`Its data is in ${postgres.names.join(' and ')}. Keep that DATABASE_URL.`);
+    const elsewhere = databasesNotRestored(site, manifest, postgres !== undefined);
+    if (elsewhere.size > 0)
+      err.line(
+        `The databases of ${describeElsewhere(elsewhere)} are kept elsewhere, and were not restored.`,
+      );
     return exitCodes.fine;
   } catch (error) {
     err.line(describeError(error));
@@ -56,6 +80,41 @@ export const runRestoreCommand: CliCommandHandler = async (invocation) => {
     return exitCodes.failed;
   }
 };
+
+/** Resolves to undefined if there is no dump to load. The driver is loaded only if there is one. */
+async function openPostgres(
+  { postgres }: ProjectDataLocation,
+  manifest: BackupManifest,
+  { options, environment }: CommandInvocation,
+  resources: AsyncDisposableStack,
+): Promise<PostgresRestore | undefined> {
+  if (postgres === undefined || !manifest.databases?.length || options.withoutPostgresql) return undefined;
+
+  const { PostgresRestore } = await import('../backup/postgres-restore.ts');
+  // Relative paths in a URL begin where the services run.
+  process.chdir(dirname(postgres.project.configFile));
+  return PostgresRestore.open(
+    manifest,
+    await databaseOwnerVariablesOf(postgres.project, environment),
+    resources,
+  );
+}
+
+function databasesNotRestored(
+  site: ProjectDataLocation,
+  { databases = [], services }: BackupManifest,
+  areLoaded: boolean,
+): ReadonlyMap<string, string> {
+  const dumped = databases.flatMap((database) => database.services);
+  if (!areLoaded)
+    return new Map([...site.elsewhere, ...dumped.map((name) => [name, 'PostgreSQL'] as const)]);
+
+  // In an empty folder, DATABASE_URL is taken for that of every service, even of one without a database.
+  const unrecorded = services.filter(
+    (name) => site.postgres?.records.has(name) && !site.postgres.records.get(name),
+  );
+  return elsewhereExcept(site, [...dumped, ...unrecorded]);
+}
 
 function checkFit(
   name: string,
@@ -76,12 +135,4 @@ function checkFit(
   if (!services.some((service) => site.services.includes(service))) {
     throw commandError(`${name} is a backup of ${services.join(', ')}, and this project has none of them.`);
   }
-}
-
-async function confirm(warning: string, { options, out }: CommandInvocation): Promise<void> {
-  if (options.yes) return;
-  if (!process.stdin.isTTY) throw commandError(`${warning} Add --yes to confirm that.`);
-  out.write(`${warning}\nType yes to continue: `);
-  const { value } = await createInterface({ input: process.stdin })[Symbol.asyncIterator]().next();
-  if (value?.trim() !== 'yes') throw commandError('The restore was not confirmed.');
 }

@@ -24,7 +24,9 @@ function expectations(way, database) {
     console: way === 'up' ? refuses(/has no console/) : attaches(/^http:..localhost:\d+.\?token=/),
     'db status forum': works(/1 \(up to date\)/),
     'db migrate forum': works(/forum is up to date/),
-    'backup a.tgz': works(backup),
+    'backup a.tgz --without-postgresql': works(backup),
+    'backup whole.tgz':
+      database === 'SQLite' ? works(backup) : works(/^Wrote.* and the PostgreSQL database \S+\n$/),
     'restore a.tgz --yes': refuses(/holdfast (up|serve|run) .* is using .*\nNothing was changed/),
   };
 }
@@ -47,7 +49,8 @@ describe.each(['SQLite', 'PostgreSQL'])('on %s', (database) => {
 
     for (const [line, expected] of Object.entries(expectations(way, database))) {
       // Only the commands that connect to the database get its URL.
-      expect(await project.command(line, line.startsWith('db') ? env : {}), line).toEqual(expected);
+      const connects = line.startsWith('db') || line === 'backup whole.tgz';
+      expect(await project.command(line, connects ? env : {}), line).toEqual(expected);
     }
 
     await running.add('forum', 'bob');

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
 import { styleText } from 'node:util';
-import { installedCommand, withHoldfastCommand } from '../../foundation/std/index.ts';
+import { installedCommand, withCommandOptions, withHoldfastCommand } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { ownCommand } from '../own-command.ts';
 import { visibleWidthOf, wrapLine } from './fold.ts';
@@ -30,6 +30,8 @@ export class TerminalOutput {
   readonly #stream: Terminal;
   readonly #lossy: boolean;
   readonly #command: string;
+  /** The `--config` and `--data` of the running command, which each printed command gets too. */
+  commandOptions = '';
   #open = true;
   #skipped = 0;
 
@@ -108,8 +110,8 @@ export class TerminalOutput {
       return;
     }
     if (this.#skipped > 0) {
-      const note = `not shown: they came faster than they were read. See: ${this.#command} logs`;
-      this.#stream.write(`... ${this.#skipped} lines are ${note}\n`);
+      const note = `not shown: they came faster than they were read. See: npx holdfast logs`;
+      this.#stream.write(`... ${this.#skipped} lines are ${this.#withCommand(note)}\n`);
       this.#skipped = 0;
     }
     this.#stream.write(text);
@@ -126,7 +128,7 @@ export class TerminalOutput {
   }
 
   #withCommand(text: string): string {
-    return withHoldfastCommand(text, this.#command);
+    return withHoldfastCommand(withCommandOptions(text, this.commandOptions), this.#command);
   }
 
   dim(text: string): string {

@@ -31,6 +31,21 @@ export class ProgressBar {
     this.#draw();
   }
 
+  /** Shows work whose end is not known. It is throttled like `show`. */
+  count(text: string): void {
+    const { terminal, columns } = this.#output;
+    const nowMs = performance.now();
+    if (nowMs - this.#shownMs < (terminal ? limits.progressPeriodMs : limits.progressLinePeriodMs)) return;
+    this.#shownMs = nowMs;
+
+    if (terminal) {
+      this.#line = text.slice(0, columns - 1);
+      this.#draw();
+    } else {
+      this.#output.line(text);
+    }
+  }
+
   /** Hides the bar while any output prints. */
   above(print: () => void): void {
     this.#erase();

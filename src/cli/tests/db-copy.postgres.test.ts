@@ -176,13 +176,14 @@ it.each([{}, { DATA_DIR: 'volume' }])(
     expect(await project.command('db copy', env)).toEqual(
       refuses(/staff, forum moved to PostgreSQL already/),
     );
-    expect(await project.command('backup before.tgz --yes', env)).toEqual(
-      refuses(/a backup of other data/),
+    expect(await project.command('backup before.tgz --yes --without-postgresql', env)).toEqual(
+      refuses(/before the move to PostgreSQL.*leaves PostgreSQL out.*move that file away once/),
     );
     for (const _ of [1, 2]) {
-      const backup = await project.command('backup after.tgz --yes', env);
+      const backup = await project.command('backup after.tgz --yes --without-postgresql', env);
       expect(backup).toEqual({ code: 0, text: expect.stringMatching(/^after.tgz holds none of.*pg_dump/) });
     }
+    expect((await project.command('backup before.tgz --yes', env)).code).toBe(0);
     expect(execSync('tar tzf after.tgz', { cwd: project.path, encoding: 'utf8' })).not.toContain('sqlite');
 
     cpSync(join(project.path, 'stale'), join(folder, 'staff.sqlite'));
@@ -192,10 +193,13 @@ it.each([{}, { DATA_DIR: 'volume' }])(
     );
     rmSync(join(folder, 'staff.sqlite'));
 
-    for (const [, line] of text.matchAll(/^ {2}(mv .*)$/gm)) execSync(line);
-    await project.command(/^ {2}npx holdfast (.*)$/m.exec(text)[1], local);
+    const back = await project.command(/^ {2}npx holdfast (.*)$/m.exec(text)[1], local);
+    expect(back.text).toMatch(/with the rows that it had.*move such a file away once/s);
     expect(await project.serveAndAdd(local, 'bob')).toEqual(['ada', 'bob']);
     expect(await project.command('db copy', env)).toEqual(refuses(/has changed since/));
+    expect(await project.command('backup before.tgz --yes', local)).toEqual(
+      refuses(/the PostgreSQL data of staff, forum.*no longer in use.*move that file away once/),
+    );
   },
 );
 
@@ -232,6 +236,32 @@ it('goes on with SQLite after an interrupted move and db accept', async () => {
   expect(await project.serveAndAdd({}, 'bob')).toEqual(['ada', 'bob']);
 });
 
+it('starts empty once the copied files are deleted, and says so', async () => {
+  const project = new UsersProject();
+  await project.serveAndAdd({}, 'ada');
+  await project.command('db copy', await postgres());
+  rmSync(join(project.data, 'data/.copied'), { recursive: true });
+
+  expect((await project.command('db accept')).text).toMatch(/staff will use \S+, and starts empty there/);
+  expect(await project.serveAndAdd({}, 'bob')).toEqual(['bob']);
+});
+
+it('asks about a key that only SQLite generates, and prints commands with its own options', async () => {
+  const project = new UsersProject();
+  const env = await postgres();
+  const service = readFileSync(join(project.path, 'users.js'), 'utf8');
+  project.write('users.js', service.replace('(name TEXT)', '(id INTEGER PRIMARY KEY, name TEXT)'));
+  const given = '--config holdfast.config.ts --data own';
+  const printed = `npx holdfast --config ${project.path}/holdfast.config.ts --data ${project.path}/own db`;
+  await project.command(`db migrate ${given}`);
+
+  const asked = await project.command(`db copy ${given}`, env);
+  expect(asked).toEqual(refuses(/staff: users.id\n.*forum: users.id\n.*\{id\}.*--yes.*Nothing has moved/s));
+  expect((await project.command(`db copy --yes ${given}`, env)).text).toContain(`\n  ${printed} accept\n`);
+  const refused = await project.command(`run staff ${given}`, { HOLDFAST_REGISTRY: 'none' });
+  expect(refused.text).toContain(`${printed} accept staff`);
+});
+
 it('does not take the real files in a rehearsal that has kept DATA_DIR', async () => {
   const project = new UsersProject();
   const local = { DATA_DIR: 'volume' };
@@ -262,9 +292,13 @@ it('moves a DATABASE_FILE that has the tables of one service and of serve', asyn
   const env = await postgres();
   const copy = await project.command('db copy', { ...local, ...env });
   expect(copy.code, copy.text).toBe(0);
-  expect(copy.text.match(/^ {2}mv /gm)).toHaveLength(1);
   const select = 'SELECT name, user_id FROM staff.users, holdfast.holdfast_revocations';
   expect(await askPostgres(select, env.DATABASE_URL)).toEqual([{ name: 'ada', user_id: 'bob' }]);
+
+  expect(existsSync(local.DATABASE_FILE)).toBe(false);
+  expect((await project.command('db accept', local)).code).toBe(0);
+  using sqlite = new DatabaseSync(local.DATABASE_FILE);
+  expect(sqlite.prepare('SELECT name FROM users').all()).toEqual([{ name: 'ada' }]);
 });
 
 it('refuses a file that two services share', async () => {

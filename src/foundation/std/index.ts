@@ -48,7 +48,7 @@ export {
   statementsPath,
   transactionsPath,
 } from './paths.ts';
-export { installedCommand, withHoldfastCommand } from './printed-command.ts';
+export { installedCommand, withCommandOptions, withHoldfastCommand } from './printed-command.ts';
 export { Prng } from './prng.ts';
 export { type DetailsLog, sendableDetailsOf } from './public-details.ts';
 export { markAsFailure, throwIfFailure } from './returned-failure.ts';

@@ -8,3 +8,10 @@ export const installedCommand = 'npx holdfast';
 export function withHoldfastCommand(text: string, command: string | undefined): string {
   return command ? text.replaceAll(installedCommand, () => command) : text;
 }
+
+/**
+ * Adds options, such as ` --data /srv/shop`, to each `npx holdfast` in a message. They come first, where
+ * every command takes them. A command that begins with such an option already is left as it is.
+ */
+export const withCommandOptions = (message: string, options: string): string =>
+  message.replaceAll(/npx holdfast(?= )(?! --(?:data|config) )/g, (command) => command + options);

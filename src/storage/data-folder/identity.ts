@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { readDatabaseRecords } from './database-records.ts';
 import { type DataHome, dataFolderEntries, isInDataFolder } from './home.ts';
 import { writeRecordFile } from './write-record.ts';
 
@@ -53,7 +54,8 @@ function holdsData(home: DataHome): boolean {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const isShared = home.dataDir !== undefined && isInDataFolder(home);
   const notData = ['lost+found', ...(isShared ? dataFolderEntries : [])];
-  return names.some((name) => !name.startsWith('.') && !notData.includes(name));
+  const hasFiles = names.some((name) => !name.startsWith('.') && !notData.includes(name));
+  return hasFiles || readDatabaseRecords(home).some(([, { location }]) => 'database' in location);
 }
 
 /** Returns the id of the restore that brought the data, if any. Compose has it beside the secrets. */

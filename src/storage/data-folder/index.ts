@@ -7,6 +7,30 @@ export {
   restoreMarkerPathOf,
 } from './claims.ts';
 export {
+  type CopiedFile,
+  findCopiedFile,
+  hasSqliteParts,
+  moveFileAside,
+  moveFileBack,
+  recordCopiedFiles,
+} from './copied-files.ts';
+export {
+  type DatabaseLocation,
+  type DatabaseRecord,
+  decodeDatabaseRecord,
+  describeLocation,
+  type StoredDatabaseRecord,
+} from './core/record.ts';
+export {
+  isSqliteFileGone,
+  listStoredRecords,
+  readDatabaseRecord,
+  readDatabaseRecords,
+  recordsFolderName,
+  replaceStoredRecords,
+  writeDatabaseRecord,
+} from './database-records.ts';
+export {
   copiedFolderName,
   type DataHome,
   dataDirOf,
@@ -24,18 +48,7 @@ export {
   restoreIdFileName,
 } from './identity.ts';
 export { type DataInventory, takeInventory } from './inventory.ts';
-export { noteLastPlace, readLastPlace } from './last-places.ts';
+export { noteLastLocation, readLastLocation } from './last-locations.ts';
 export { makeFolder } from './make-folder.ts';
-export {
-  describePlace,
-  isSqliteFileGone,
-  listRecordedPlaces,
-  placesFolderName,
-  type RecordedPlace,
-  readRecordedPlace,
-  readRecordedPlaces,
-  recordPlace,
-  replaceRecordedPlaces,
-} from './places.ts';
 export { realPathOf } from './real-path.ts';
 export { isSqliteFileInUse } from './sqlite-locks.ts';

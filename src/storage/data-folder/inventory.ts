@@ -2,9 +2,9 @@
 
 import { type Dirent, opendirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { recordsFolderOf } from './database-records.ts';
 import { type DataHome, dataFolderEntries, isInDataFolder } from './home.ts';
 import { identityFileName, identityFolderOf, restoreIdFileName } from './identity.ts';
-import { placesFolderOf } from './places.ts';
 
 /** A folder of uploads can have millions. */
 const entriesListedMax = 200;
@@ -12,7 +12,7 @@ const entriesListedMax = 200;
 export interface DataInventory {
   /** The folder that has both the data and the records. */
   readonly root: string;
-  /** The contents of the identity and of the records of places, by path. */
+  /** The contents of the identity and of the records of databases, by path. */
   readonly records: ReadonlyMap<string, Buffer>;
   /** The paths of the data, down to the entries of each service's folder. */
   readonly entries: readonly string[];
@@ -20,11 +20,11 @@ export interface DataInventory {
 
 export function takeInventory(home: DataHome): DataInventory {
   const data = identityFolderOf(home);
-  const places = placesFolderOf(home);
+  const recordsFolder = recordsFolderOf(home);
 
   const recordFiles = [
     ...[identityFileName, restoreIdFileName].map((name) => join(data, name)),
-    ...entriesOf(places).map(({ name }) => join(places, name)),
+    ...entriesOf(recordsFolder).map(({ name }) => join(recordsFolder, name)),
   ];
   const records = new Map(recordFiles.flatMap((file) => contentsOf(file).map((bytes) => [file, bytes])));
 

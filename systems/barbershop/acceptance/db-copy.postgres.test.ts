@@ -39,8 +39,10 @@ it('moves a restored, managed shop with its sessions, its revocations and a mail
   await before.kill();
 
   const moved = { ...env, ...database.env };
-  expect((await shop.run(['serve', 'barbershop'], moved)).text).toContain('npx holdfast db copy');
-  const copy = await shop.run(['db', 'copy'], moved);
+  expect((await shop.run(['serve', 'barbershop'], moved)).text).toContain(
+    `npx holdfast --data ${shop.folder} db copy`,
+  );
+  const copy = await shop.run(['db', 'copy', '--yes'], moved);
   expect(copy.code, copy.text).toBe(0);
   expect((await shop.run(['serve', 'barbershop'], env)).text).toContain('it would now use SQLite');
 

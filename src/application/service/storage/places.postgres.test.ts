@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
-import { ServicePlaceRecord } from '../../../storage/database/place-record/index.ts';
+import { ServiceDatabaseRecord } from '../../../storage/database/database-record/index.ts';
 import { askPostgres, newPostgres } from '../../../storage/database/testing/postgres/index.ts';
 import { openServiceDatabase } from './open.ts';
 
@@ -66,7 +66,7 @@ it('leaves a recorded SQLite file only by accept, although PostgreSQL has the ta
   await start({ ...moved, ...newHome() });
 
   await expect(start(moved)).rejects.toThrow(/holdfast db copy.*holdfast db accept orders/);
-  ServicePlaceRecord.read('orders', moved).accept();
+  ServiceDatabaseRecord.read('orders', moved).accept();
   await start(moved);
   await expect(start(home)).rejects.toThrow(/^(?!.*db copy).*it would now use SQLite/);
 });
@@ -78,7 +78,7 @@ it('accepts nothing if the identity cannot be renewed', async () => {
   const read = () => readFileSync(join(home.DATA_DIR, '.places/orders'), 'utf8');
   const before = read();
 
-  const record = ServicePlaceRecord.read('orders', { ...home, DATABASE_URL: 'postgres://127.0.0.1/a' });
+  const record = ServiceDatabaseRecord.read('orders', { ...home, DATABASE_URL: 'postgres://127.0.0.1/a' });
   expect(() => record.accept()).toThrow('EISDIR');
   expect(read()).toBe(before);
 });

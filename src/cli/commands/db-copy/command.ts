@@ -1,28 +1,26 @@
-import { dirname, join, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { describeError, shellQuote } from '../../../foundation/std/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
 import { claimData, dataDirOf, dataHomeAt } from '../../../storage/data-folder/index.ts';
-import { CopyTarget, copyRows } from '../../../storage/database/copy/index.ts';
+import { CopyTarget, copyRows, keysNotGenerated } from '../../../storage/database/copy/index.ts';
 import { DevelopmentPostgres } from '../../development-postgres.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../../invocation.ts';
 import type { LoadedProject } from '../../project.ts';
 import type { TerminalOutput } from '../../terminal/output.ts';
 import { ProgressBar } from '../../terminal/progress.ts';
 import { formatPlainTable } from '../../terminal/table.ts';
-import { moveSourcesAside } from './aside.ts';
-import { planCopy } from './plan.ts';
-import { type OpenMove, openSources } from './sources.ts';
+import { confirm } from '../confirm.ts';
+import { type CopyPlan, planCopy } from './plan.ts';
+import { openSources } from './sources.ts';
+import { type Copy, switchOver } from './switch-over.ts';
 import { migrateLibraries, prepareTargets } from './targets.ts';
-
-interface Copy extends OpenMove {
-  readonly target: CopyTarget;
-}
 
 /** `holdfast db copy`: moves all services together, because their events and sagas refer to each other. */
 export async function copyDatabases(
   project: LoadedProject,
-  { environment, out }: CommandInvocation,
+  invocation: CommandInvocation,
 ): Promise<number> {
+  const { environment, out } = invocation;
   const { dataFolder } = project;
   const home = dirname(project.configFile);
   const dataDir = dataDirOf(environment, home);
@@ -32,45 +30,39 @@ export async function copyDatabases(
 
   await using resources = new AsyncDisposableStack();
   const development = resources.use(new DevelopmentPostgres(dataFolder, 'db'));
-  const { moves, staying } = await planCopy(project, environment, development);
-  const opened = openSources(moves, resources);
+  const plan = await planCopy(project, environment, development);
+  const opened = openSources(plan.moves, resources);
 
   const host = nodeHost({ faultsAllowed: false });
   const copies: Copy[] = [];
   try {
-    await prepareTargets(opened, project, environment, host);
+    out.lines(await prepareTargets(opened, project, environment, host));
     for (const move of opened) {
       const target = resources.use(await CopyTarget.open({ url: move.url, service: move.name, host }));
       copies.push({ ...move, target });
     }
-    await copyAll(await withoutFinishedCopies(copies, out), out);
+    const due = await withoutFinishedCopies(copies, plan, out);
+    await confirmKeys(due, invocation);
+    await copyAll(due, out);
   } catch (error) {
     throw commandError(`${describeError(error)}\nNothing has moved: the data is still in SQLite.`);
   }
 
-  const root = dataHomeAt(dataFolder, dataDir).dataDir ?? join(dataFolder, 'data');
-  const wayBack = await switchOver(copies, root).catch((error: unknown) => {
+  await switchOver(copies, plan.begun, dataHomeAt(dataFolder, dataDir)).catch((error: unknown) => {
     throw commandError(`${describeError(error)}\nAll rows are copied. Repeat the command to end the move.`);
   });
 
-  const option = dataFolder === resolve('.holdfast') ? '' : ` --data ${shellQuote(dataFolder)}`;
-  printResult(copies, staying, [...wayBack, `npx holdfast db accept${option}`], out);
+  printResult(copies, plan, out);
   return exitCodes.fine;
 }
 
-/** Closes SQLite to the services, and opens PostgreSQL. Resolves to the commands that move the files back. */
-async function switchOver(copies: readonly Copy[], root: string): Promise<string[]> {
-  // The records change first, so that the two databases of a service are never both open to it.
-  for (const { record, file } of copies) record?.beginMove(file);
-  for (const { target, source } of copies) await target.finish(source.fingerprint);
-
-  const wayBack = moveSourcesAside(copies, root);
-  for (const { record } of copies) record?.save();
-  return wayBack;
-}
-
 /** A copy that was killed as it ended has only to end. Throws if PostgreSQL has a copy of other data. */
-async function withoutFinishedCopies(copies: readonly Copy[], out: TerminalOutput): Promise<Copy[]> {
+async function withoutFinishedCopies(
+  copies: readonly Copy[],
+  { moves, begun }: CopyPlan,
+  out: TerminalOutput,
+): Promise<Copy[]> {
+  const isResumed = [...moves, ...begun].some(({ record }) => record?.isMovingHere);
   const due: Copy[] = [];
   for (const copy of copies) {
     const { name, record, source, target } = copy;
@@ -78,11 +70,36 @@ async function withoutFinishedCopies(copies: readonly Copy[], out: TerminalOutpu
       due.push(copy);
       continue;
     }
-    // While a move is recorded, the service cannot open its file.
-    if (!record?.isMovingHere) await naming(name, target.checkSource(source.fingerprint));
+    // While a move is recorded, the service cannot open its file, and neither can `serve`.
+    const isUnchanged = record?.isMovingHere ?? isResumed;
+    if (!isUnchanged) await naming(name, target.checkSource(source.fingerprint));
     out.line(`${name} was copied to this database before, and keeps the rows that it has there.`);
   }
   return due;
+}
+
+/** Only the program knows whether it gives its own ids, so the user is asked. */
+async function confirmKeys(copies: readonly Copy[], invocation: CommandInvocation): Promise<void> {
+  const lines: string[] = [];
+  for (const { name, tables, target } of copies) {
+    const keys = await naming(name, keysNotGenerated(target.database, tables));
+    if (keys.length > 0) lines.push(`  ${name}: ${keys.join(', ')}`);
+  }
+  if (lines.length === 0) return;
+
+  if (invocation.options.yes)
+    return invocation.out.lines([
+      'The program must give these keys, which PostgreSQL does not generate:',
+      ...lines,
+    ]);
+
+  const warning = [
+    'SQLite generates these keys and PostgreSQL does not, so an insert that leaves one out would fail:',
+    ...lines,
+    'In the migrations, declare such a column as {id} or with a default, and then name an empty database.',
+    'The copy can go on as it is if the program gives its own ids.',
+  ];
+  await confirm(warning.join('\n'), invocation);
 }
 
 async function copyAll(copies: readonly Copy[], out: TerminalOutput): Promise<void> {
@@ -118,25 +135,26 @@ const naming = <T>(name: string, work: Promise<T>): Promise<T> =>
 
 function printResult(
   copies: readonly Copy[],
-  staying: readonly string[],
-  wayBack: readonly string[],
+  { moves, begun, staying }: CopyPlan,
   out: TerminalOutput,
 ): void {
-  const isPrivate = copies.every(({ record }) => record?.isPrivate);
+  const isPrivate = [...moves, ...begun].every(({ record }) => record?.isPrivate ?? true);
   const start = isPrivate ? 'with: npx holdfast up' : 'with the same DATABASE_URL.';
   const undo = isPrivate ? "remove engine: 'postgresql'" : 'remove DATABASE_URL';
 
-  out.line(`Copied and compared ${rowCountOf(copies)} rows. Start the services ${start}`);
+  const done =
+    copies.length > 0 ? `Copied and compared ${rowCountOf(copies)} rows.` : 'The move has ended.';
+  out.line(`${done} Start the services ${start}`);
   if (staying.length > 0)
     out.line(`These have no DATABASE_URL, and stay on SQLite: ${staying.join(', ')}.`);
   out.line(
     'The SQLite files were moved aside, and backups leave them out. To go back to them, without what',
   );
   out.line(`is written from now on, stop the services, ${undo}, and run:`);
-  for (const command of wayBack) out.exact(`  ${command}`);
+  out.exact('  npx holdfast db accept');
 
   const rows = copies.flatMap(({ name, tables }) =>
     tables.map((table) => [name, table.name, String(table.rowCount)]),
   );
-  out.lines(['', ...formatPlainTable(out, 'SERVICE,TABLE,ROWS', rows)]);
+  if (rows.length > 0) out.lines(['', ...formatPlainTable(out, 'SERVICE,TABLE,ROWS', rows)]);
 }

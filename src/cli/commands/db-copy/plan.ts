@@ -1,16 +1,17 @@
 /** Decides which SQLite files move, and where to. It changes nothing in them or in PostgreSQL. */
 
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { coordinationMigrationOwner } from '../../../servers/serve/index.ts';
-import { isSqliteFileGone, readLastPlace, realPathOf } from '../../../storage/data-folder/index.ts';
+import { isSqliteFileGone, readLastLocation, realPathOf } from '../../../storage/data-folder/index.ts';
+import { type CopyTask, ServiceDatabaseRecord } from '../../../storage/database/database-record/index.ts';
 import { databasePlace } from '../../../storage/database/index.ts';
-import { ServicePlaceRecord } from '../../../storage/database/place-record/index.ts';
 import type { DevelopmentPostgres } from '../../development-postgres.ts';
 import { commandError } from '../../invocation.ts';
 import type { LoadedProject } from '../../project.ts';
+import { coordinationFileOf } from '../db-coordination.ts';
 import { servicesOnDevelopmentPostgres } from '../db-engines.ts';
-import { databaseOwnerVariablesOf, placeVariablesOf, serviceSpecsOf } from '../db-settings.ts';
+import { databaseOwnerVariablesOf, serviceSpecsOf } from '../db-settings.ts';
 
 export interface PlannedMove {
   /** The service, or one of the platform's databases. */
@@ -19,11 +20,15 @@ export interface PlannedMove {
   readonly spec: ProcessSpec | undefined;
   readonly file: string;
   readonly url: string;
-  readonly record: ServicePlaceRecord | undefined;
+  readonly record: ServiceDatabaseRecord | undefined;
 }
+
+/** A file that an interrupted copy may have moved aside, with or without its log. */
+export type BegunMove = Pick<PlannedMove, 'name' | 'file' | 'record'>;
 
 export interface CopyPlan {
   readonly moves: readonly PlannedMove[];
+  readonly begun: readonly BegunMove[];
   /** The services that have data in SQLite and no URL. */
   readonly staying: readonly string[];
 }
@@ -36,7 +41,7 @@ export async function planCopy(
 ): Promise<CopyPlan> {
   const specs = await serviceSpecsOf(project);
   const owners = await databaseOwnerVariablesOf(project, environment);
-  const recordOf = (name: string) => ServicePlaceRecord.read(name, owners.get(name) ?? {});
+  const recordOf = (name: string) => ServiceDatabaseRecord.read(name, owners.get(name) ?? {});
 
   const files = filesByOwner(new Map(owners.keys().map((name) => [name, recordOf(name)])));
 
@@ -44,21 +49,30 @@ export async function planCopy(
   for (const name of await servicesOnDevelopmentPostgres(withData, project, environment))
     owners.set(name, { ...owners.get(name), ...(await development.variablesOf(name)) });
 
-  const moves = [...files].flatMap(([name, file]): PlannedMove[] => {
+  const moves: PlannedMove[] = [];
+  const begun: BegunMove[] = [];
+  const staying: string[] = [];
+  for (const [name, { file, isAside }] of files) {
     const place = databasePlace(name, owners.get(name) ?? {});
-    return 'url' in place
-      ? [{ name, spec: specs.get(name), file, url: place.url, record: recordOf(name) }]
-      : [];
-  });
-  const staying = [...files.keys()].filter((name) => !moves.some((move) => move.name === name));
+    if (!('url' in place)) staying.push(name);
+    else if (isAside) begun.push({ name, file, record: recordOf(name) });
+    else moves.push({ name, spec: specs.get(name), file, url: place.url, record: recordOf(name) });
+  }
   const moved = [...owners.keys()].filter((name) => recordOf(name)?.isOnPostgres);
-  if (moves.length === 0) throw commandError(nothingToCopyText(staying, moved));
+  if (moves.length + begun.length === 0) throw commandError(nothingToCopyText(staying, moved));
 
+  // `serve` keeps its revocations in a database of its own, which follows the first URL.
+  const url = environment.DATABASE_URL?.trim() || moves.find(({ record }) => !record?.isPrivate)?.url;
+  const file = coordinationFileOf(project, environment);
   // With a service on PostgreSQL, `serve` has its own tables there already.
-  const ofServe = moved.length > 0 ? [] : coordinationMoveOf(project, environment, moves);
-  const all = [...moves, ...ofServe];
-  refuseFilesOfDefaultFolder(all, [...owners.keys()], project);
-  return { moves: all, staying };
+  if (moved.length === 0 && url !== undefined && file !== undefined) {
+    const ofServe = { name: coordinationMigrationOwner, file, record: undefined };
+    if (isSqliteFileGone(file)) begun.push(ofServe);
+    else moves.push({ ...ofServe, spec: undefined, url });
+  }
+
+  refuseFilesOfDefaultFolder(moves, [...owners.keys()], project);
+  return { moves, begun, staying };
 }
 
 function nothingToCopyText(staying: readonly string[], moved: readonly string[]): string {
@@ -69,14 +83,16 @@ function nothingToCopyText(staying: readonly string[], moved: readonly string[])
 }
 
 /** Returns the SQLite file of each service that has one. Throws if two of them use the same. */
-function filesByOwner(records: ReadonlyMap<string, ServicePlaceRecord | undefined>): Map<string, string> {
+function filesByOwner(
+  records: ReadonlyMap<string, ServiceDatabaseRecord | undefined>,
+): Map<string, CopyTask> {
   const found = [...records].flatMap(([name, record]) => {
-    const file = record?.fileToCopy();
-    return file === undefined ? [] : { name, file, isRecorded: record?.isRecorded };
+    const task = record?.copyTask();
+    return task === undefined ? [] : { name, task, isRecorded: record?.isRecorded };
   });
 
-  const files = new Map<string, string>();
-  for (const [path, candidates] of Map.groupBy(found, ({ file }) => realPathOf(file))) {
+  const files = new Map<string, CopyTask>();
+  for (const [path, candidates] of Map.groupBy(found, ({ task }) => realPathOf(task.file))) {
     // DATABASE_FILE also reaches the services that have no database, and those have no record.
     const recorded = candidates.filter(({ isRecorded }) => isRecorded);
     const users = recorded.length > 0 ? recorded : candidates;
@@ -84,7 +100,7 @@ function filesByOwner(records: ReadonlyMap<string, ServicePlaceRecord | undefine
       const names = users.map(({ name }) => name).join(', ');
       throw commandError(`${names} share ${path}. db copy needs a file for each service.`);
     }
-    for (const { name, file } of users) files.set(name, file);
+    for (const { name, task } of users) files.set(name, task);
   }
   return files;
 }
@@ -100,7 +116,7 @@ function refuseFilesOfDefaultFolder(
 
   const moving = new Set(moves.map(({ file }) => realPathOf(file)));
   for (const name of owners) {
-    const place = readLastPlace(defaultFolder, name);
+    const place = readLastLocation(defaultFolder, name);
     if (place === undefined || !('file' in place) || !moving.has(realPathOf(place.file))) continue;
     throw commandError(
       `${name} uses ${place.file} without --data too, and the copy would move that file away. ` +
@@ -108,19 +124,4 @@ function refuseFilesOfDefaultFolder(
         'data, and name an empty folder with --data.',
     );
   }
-}
-
-/** `serve` keeps its revocations in a database of its own, which follows the first URL and has no record. */
-function coordinationMoveOf(
-  project: LoadedProject,
-  environment: NodeJS.ProcessEnv,
-  moves: readonly PlannedMove[],
-): PlannedMove[] {
-  const name = coordinationMigrationOwner;
-  const url = environment.DATABASE_URL?.trim() || moves.find(({ record }) => !record?.isPrivate)?.url;
-  const variables = placeVariablesOf({ service: name, env: {} }, project, environment);
-  const place = databasePlace(name, { ...variables, DATABASE_URL: undefined });
-
-  if (url === undefined || !('file' in place) || isSqliteFileGone(place.file)) return [];
-  return [{ name, spec: undefined, file: resolve(place.file), url, record: undefined }];
 }

@@ -42,6 +42,28 @@ it('ends an interrupted copy of 0.12.0', async () => {
   expect(await project.serveAndAdd(env, 'cy')).toEqual(['ada', 'cy']);
 });
 
+it.each(['finished', 'interrupted'])(
+  'leads back to the rows of SQLite from a %s copy of 0.12.0',
+  async (name) => {
+    const { project } = await copiedBy012(name);
+
+    expect((await project.command('db accept')).code).toBe(0);
+    const running = await project.launch('serve');
+    expect([await running.list('staff'), await running.list('forum')]).toEqual([['ada'], ['bob']]);
+  },
+);
+
+it('names the copy of 0.12.0 as the reason to keep an archive from before it', async () => {
+  const { project, env } = await copiedBy012('finished');
+  for (const name of ['before-copy', 'after-copy'])
+    project.write(`${name}.tgz`, readFileSync(archiveOf(name)));
+
+  expect(await project.command('backup before-copy.tgz --yes', env)).toEqual(
+    refuses(/before the move to PostgreSQL.*db copy of 0.12.0.*move that file away once/),
+  );
+  expect((await project.command('backup after-copy.tgz --yes', env)).code).toBe(0);
+});
+
 it('restores the archives of 0.12.0 from before and after a copy', async () => {
   const { project, env } = await copiedBy012('finished');
 

@@ -23,13 +23,16 @@ const outlineOf = async ({ name, source, tables }: OpenMove): Promise<SourceOutl
   tables: tables.map((table) => table.name),
 });
 
-/** Marks every copy as begun, and applies the services' own migrations, which only their programs know. */
+/**
+ * Marks every copy as begun, and applies the services' own migrations, which only their programs know.
+ * Resolves to notes for the user.
+ */
 export async function prepareTargets(
   moves: readonly OpenMove[],
   project: LoadedProject,
   environment: NodeJS.ProcessEnv,
   host: Host,
-): Promise<void> {
+): Promise<string[]> {
   // A history that is unknown stops the copy before anything is created.
   for (const move of moves) libraryHistoriesOf(move);
 
@@ -43,6 +46,7 @@ export async function prepareTargets(
   }
 
   const problems: string[] = [];
+  const notes: string[] = [];
   const specs = [...variables.keys()];
   for (const [{ service }, report] of await collectDatabaseReports(
     specs,
@@ -54,6 +58,7 @@ export async function prepareTargets(
     if (report.kind === 'failed') problems.push(`${service}: ${report.error}`);
     else if (report.kind !== 'prepared')
       problems.push(`${service} has a SQLite file, but declares no database. Move that file away.`);
+    else if (report.unpassedFiles.length > 0) notes.push(unpassedText(service, report.unpassedFiles));
   }
   if (problems.length > 0) throw commandError(problems.join('\n'));
 
@@ -64,7 +69,12 @@ export async function prepareTargets(
       throw commandError(`${move.name}: ${describeError(error)}`);
     });
   }
+  return notes;
 }
+
+const unpassedText = (service: string, files: readonly string[]): string =>
+  `${service}: SQLite has not applied ${files.join(', ')}. PostgreSQL applies these files before it ` +
+  'gets the rows, so they change none of them.';
 
 export async function migrateLibraries(move: OpenMove, target: CopyTarget): Promise<void> {
   const { source, versions } = move;

@@ -33,7 +33,9 @@ export class BadRows {
       ([problem, rows]) => `  ${problem}. Rows with ${keyName} = ${rows.map(({ row }) => row).join(', ')}`,
     );
     const more = this.#found.length >= limits.badRowsMax ? ' There may be more such rows.' : '';
-    const remedy = `Correct those values in SQLite, or the column's type in the migrations.${more}`;
+    const remedy =
+      "Correct those values in SQLite. Or correct the column's type in the migrations, and then name an " +
+      `empty database.${more}`;
     const text = [`PostgreSQL would refuse or change values of ${name}.`, ...lines, remedy].join('\n');
     throw new HoldfastError('failed_precondition', text);
   }

@@ -1,14 +1,16 @@
-import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { nodeOutput } from '../../../foundation/host/testing/index.ts';
 import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
+import { moveFileAside } from '../../data-folder/index.ts';
 import { migrationsIn } from '../migrations/folder.ts';
+import { migrationChecksumOf } from '../migrations/list.ts';
 import { openDatabase } from '../open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
-import { CopyTarget, copyRows, prepareCopyTarget, SqliteSource } from './index.ts';
+import { CopyTarget, copyRows, keysNotGenerated, prepareCopyTarget, SqliteSource } from './index.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const open = (place, migrations) =>
@@ -143,6 +145,7 @@ describe('a value that PostgreSQL would refuse or change', () => {
     ['TIMESTAMPTZ', '1900000000', 'seconds or milliseconds'],
     ['TIMESTAMPTZ', "'now'", 'would change'],
     ['TIMESTAMP', "'2030-01-31T09:00Z'", 'TZ=UTC'],
+    ['TIMESTAMP', "'2030-01-31 09:00:00'", 'TIMESTAMPTZ, or set TZ=UTC'],
     ['JSONB', "'{'", 'invalid input'],
     ['TEXT CHECK (value <> $$no$$)', "'no'", 'check constraint'],
     ['TEXT UNIQUE', 'hex(randomblob(3000))', 'index row size'],
@@ -185,6 +188,67 @@ it('lets no service start on a copy that has failed, and can be repeated', async
   await expect(copy(file, url, migrations)).rejects.toThrow('has changed since');
 });
 
+it('copies a time into a TIMESTAMP if this process reads it as the same instant', async () => {
+  vi.stubEnv('TZ', 'Europe/London');
+  onTestFinished(() => vi.unstubAllEnvs());
+  const migrations = ['CREATE TABLE items (id {id}, at TIMESTAMP)'];
+  const winter = "INSERT INTO items VALUES (1, '2030-01-31 09:00:00'), (2, '2030-01-31T11:00+02:00')";
+  const url = await postgres();
+  await copy(await sqliteWith(migrations, winter), url, migrations);
+
+  await using copied = await open({ url }, migrations);
+  const at = new Date('2030-01-31T09:00Z');
+  expect(await rowsOf(copied, 'items')).toEqual([1, 2].map((id) => ({ id, at })));
+
+  const summer = await sqliteWith(migrations, "INSERT INTO items VALUES (1, '2030-07-31 09:00:00')");
+  await expect(copy(summer, await postgres(), migrations)).rejects.toThrow('another instant');
+});
+
+it('advances the sequences that defaults use, and names the keys that nothing generates', async () => {
+  const file = await sqliteWith(
+    [
+      'CREATE TABLE orders (id INTEGER PRIMARY KEY, number TEXT)',
+      'CREATE TABLE notes (id INTEGER PRIMARY KEY)',
+      'CREATE TABLE tokens (id TEXT PRIMARY KEY DEFAULT (hex(randomblob(8))))',
+      'CREATE TABLE given (id BIGINT PRIMARY KEY)',
+      'CREATE TABLE clustered (id INTEGER PRIMARY KEY) WITHOUT ROWID',
+    ],
+    "INSERT INTO orders VALUES (7, 'A-41')",
+  );
+  const migrations = [
+    [
+      'CREATE SEQUENCE ids',
+      'CREATE SEQUENCE numbers',
+      `CREATE TABLE orders (id INTEGER PRIMARY KEY DEFAULT nextval('ids'),
+        number TEXT DEFAULT 'A-' || nextval('numbers'))`,
+      ...['notes', 'tokens', 'given', 'clustered'].map(
+        (name) => `CREATE TABLE ${name} (id INT8 PRIMARY KEY)`,
+      ),
+    ],
+  ];
+  const url = await postgres();
+  await copy(file, url, migrations);
+
+  const added = await askPostgres('INSERT INTO shop.orders DEFAULT VALUES RETURNING *', url);
+  expect(added).toEqual([{ id: 8, number: 'A-42' }]);
+  using source = new SqliteSource(file);
+  await using target = await CopyTarget.open({ url, service: 'shop', host });
+  expect(await keysNotGenerated(target.database, source.tables)).toEqual(['notes.id', 'tokens.id']);
+});
+
+it('asks for an empty database after a corrected migration, and drops nothing', async () => {
+  const tableOf = (type) => `CREATE TABLE visits (at_ms ${type})`;
+  const file = await sqliteWith([tableOf('INTEGER')], 'INSERT INTO visits VALUES (1900000000000)');
+  const url = await postgres();
+  await expect(copy(file, url, [tableOf('INTEGER')])).rejects.toThrow('then name an empty database');
+
+  const replaces = [migrationChecksumOf(tableOf('INTEGER'))];
+  for (const corrected of [tableOf('BIGINT'), { up: tableOf('BIGINT'), replaces }])
+    await expect(copy(file, url, [corrected])).rejects.toThrow(/^(?!.*db reset).*Name an empty database/);
+  expect(await askPostgres('SELECT * FROM shop.visits', url)).toEqual([]);
+  await copy(file, await postgres(), [tableOf('BIGINT')]);
+});
+
 it('overwrites no table of a service or of another program, and leaves none of its own behind', async () => {
   const migrations = ['CREATE TABLE IF NOT EXISTS items (id {id})'];
   const file = await sqliteWith(migrations, 'INSERT INTO items VALUES (1)');
@@ -220,10 +284,9 @@ it('refuses an open file, and moves the files of a killed process byte for byte'
   const before = read(dirname(file));
 
   const aside = join(dirname(file), 'aside');
-  mkdirSync(aside);
   using source = new SqliteSource(file);
   expect(source.tables).toMatchObject([{ name: 'items', rowCount: 1 }]);
-  source.moveInto(aside);
+  moveFileAside({ file, aside: join(aside, 'shop.sqlite') }, () => source[Symbol.dispose]());
 
   expect(read(aside)).toEqual(before);
   expect(readdirSync(dirname(file))).toEqual(['aside', 'package.json']);

@@ -36,7 +36,7 @@ export class TableWriter {
     const { target, columns } = table;
     this.#insertSql = `WITH stored AS (
         INSERT INTO ${target} (${columns.map(({ name }) => quoteIdentifier(name))}) OVERRIDING SYSTEM VALUE
-        SELECT ${columns.map(({ type }, index) => `(value ->> ${index})::${type}`)}
+        SELECT ${columns.map((column, index) => `(value ->> ${index})${castSql(column)}`)}
           FROM jsonb_array_elements($1::text::jsonb)
         RETURNING ARRAY[${columns.map(storedTextSql)}] AS texts)
       SELECT json_agg(texts)::text AS json FROM stored`;
@@ -125,6 +125,10 @@ export class TableWriter {
 
 const isValueError = (error: unknown): error is pg.DatabaseError =>
   error instanceof pg.DatabaseError && valueErrorClasses.includes(String(error.code).slice(0, 2));
+
+/** A direct cast to TIMESTAMP would ignore the zone of a time. The session's zone is UTC. */
+const castSql = ({ type, baseType }: TargetColumn): string =>
+  baseType === 'timestamp' ? `::timestamptz::${type}` : `::${type}`;
 
 /** A cast to text would hide the spaces with which CHAR(n) pads a value. */
 function storedTextSql({ name, baseType }: TargetColumn): string {

@@ -1,6 +1,9 @@
 /** Matches the tables and columns of SQLite with those that the migrations have created in PostgreSQL. */
 
+import { CompiledQuery } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Database } from '../database.ts';
+import type { AnyTables } from '../migrations/list.ts';
 import type { Query } from '../postgres/placement/survey.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import type { SourceTable } from './source.ts';
@@ -11,7 +14,9 @@ export interface TargetColumn {
   readonly type: string;
   /** The catalog's name of that type, or of the one on which its domain is based. */
   readonly baseType: string;
-  readonly sequence: string | null;
+  /** The sequences that it owns, or that its default uses. */
+  readonly sequences: readonly string[];
+  readonly hasDefault: boolean;
   readonly isComputed: boolean;
   /** The column's name in SQLite. */
   readonly source: string;
@@ -30,7 +35,13 @@ const renumberedTables: readonly string[] = ['holdfast_events', 'holdfast_event_
 
 const columnsSql = `SELECT attname AS name, format_type(atttypid, atttypmod) AS type,
     coalesce(base.typname, t.typname) AS "baseType", attgenerated <> '' AS "isComputed",
-    pg_get_serial_sequence($1::text, attname) AS sequence
+    atthasdef OR attidentity <> '' OR t.typdefault IS NOT NULL AS "hasDefault",
+    ARRAY(SELECT seqrelid::regclass::text FROM pg_sequence
+      WHERE seqrelid = pg_get_serial_sequence($1::text, attname)::regclass OR seqrelid IN (
+        SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND (classid, objid) IN (
+          ('pg_type'::regclass, atttypid),
+          ('pg_attrdef'::regclass, (SELECT oid FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum))
+        ))) AS sequences
   FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_type base ON base.oid = t.typbasetype
   WHERE attrelid = $1::text::regclass AND attnum > 0 AND NOT attisdropped`;
 
@@ -54,9 +65,33 @@ export async function pairTable(query: Query, source: SourceTable): Promise<Tabl
   return { source, target, columns };
 }
 
+export const queryOf =
+  (database: Pick<Database<AnyTables>, 'executeQuery'>): Query =>
+  async (sql, ...parameters) =>
+    (await database.executeQuery<never>(CompiledQuery.raw(sql, parameters))).rows;
+
+/** Returns the keys, as `table.column`, that SQLite generates and PostgreSQL does not. */
+export async function keysNotGenerated(
+  database: Database<AnyTables>,
+  tables: readonly SourceTable[],
+): Promise<string[]> {
+  const keys: string[] = [];
+  // The libraries of Holdfast give their own ids.
+  for (const table of tables.filter(({ name }) => !name.startsWith('holdfast_'))) {
+    if (table.generatedKey.length === 0) continue;
+
+    const { columns = [] } = (await pairTable(queryOf(database), table)) ?? {};
+    const lost = columns.filter(
+      ({ source, hasDefault }) => table.generatedKey.includes(source) && !hasDefault,
+    );
+    keys.push(...lost.map(({ source }) => `${table.name}.${source}`));
+  }
+  return keys;
+}
+
 const missingError = (what: string): HoldfastError =>
   new HoldfastError(
     'failed_precondition',
     `The migrations do not create ${what} on PostgreSQL, so its data would be lost. ` +
-      'Create it in a migration, or drop it in SQLite.',
+      'Drop it in SQLite. Or create it in a migration, and then name an empty database.',
   );

@@ -1,13 +1,19 @@
 import { sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Database } from '../database.ts';
-import { type MigrationHistory, recordMigrations } from '../migrations/history.ts';
-import { type AnyTables, type Migrations, matchesChecksum, migrationStepsOf } from '../migrations/list.ts';
-import { migrationPlanOf } from '../migrations/plan.ts';
+import { type MigrationHistory, readMigrationHistory, recordMigrations } from '../migrations/history.ts';
+import {
+  type AnyTables,
+  type MigrationStep,
+  type Migrations,
+  migrationStepsOf,
+  migrationTitleOf,
+} from '../migrations/list.ts';
 import { openDatabase } from '../open.ts';
 import { copyHistoryOf, copyVersions } from '../postgres/placement/copy-state.ts';
 import { ProcessConnections } from '../process-connections.ts';
 import type { DatabaseClockAndRandom } from '../retry.ts';
+import { migrationsAppliedTo } from './applied-migrations.ts';
 import { limits } from './limits.ts';
 
 /** What a service's own process, which alone knows its migrations, is told about its SQLite file. */
@@ -31,49 +37,46 @@ const refusal = (text: string): HoldfastError => new HoldfastError('failed_preco
 
 /**
  * Marks the copy of a service as begun, and creates its tables as SQLite has them. The service gets a schema
- * of its own, as under `holdfast serve`. A finished copy is left as it is.
+ * of its own, as under `holdfast serve`. A finished copy is left as it is. Resolves to the files through
+ * which the rows do not pass.
  */
 export async function prepareCopyTarget(
   { url, service, host }: TargetPlace,
   migrations: Migrations,
   source: SourceOutline,
-): Promise<void> {
-  const applied = migrationsAppliedTo(source.history, service, migrations);
+): Promise<readonly string[]> {
+  const steps = migrationStepsOf(service, migrations);
+  const { count, unpassedFiles } = migrationsAppliedTo(source.history, steps);
+  const applied = migrations.slice(0, count);
+
   const connections = new ProcessConnections(url);
   const options = { host, service, serviceMigrations: applied, connections, isCopy: true };
   await using database = await openDatabase({ url }, options);
 
   const state = await database.schemaVersion(copyHistoryOf(service));
-  if (state === copyVersions.finished) return;
-  if (state !== copyVersions.begun) await refuseExistingTables(database, source.tables);
+  if (state === copyVersions.finished) return [];
+  if (state === copyVersions.begun) await refuseChangedMigrations(database, service, steps.slice(0, count));
+  else await refuseExistingTables(database, source.tables);
 
   await database.migrate(copyHistoryOf(service), begun);
   await database.migrate(service, applied);
+  return unpassedFiles;
 }
 
-/** Pending migrations may change rows, so they must run after the copy. */
-function migrationsAppliedTo(
-  history: MigrationHistory,
+/** A repeat keeps the tables of the earlier attempt. A line with `replaces` does not change those. */
+async function refuseChangedMigrations(
+  database: Database<AnyTables>,
   service: string,
-  migrations: Migrations,
-): Migrations {
-  const steps = migrationStepsOf(service, migrations);
-  const { version, applied, names = [] } = history;
+  steps: readonly MigrationStep[],
+): Promise<void> {
+  const { applied } = await readMigrationHistory(database, 'postgresql', service);
+  const changed = applied.find(({ version, checksum }) => steps[version - 1]?.checksum !== checksum);
+  if (changed === undefined) return;
 
-  const hasCommonStep = applied.some(({ checksum }) =>
-    steps.some((step) => matchesChecksum(step, checksum)),
-  );
-  const hasSameNames = steps
-    .slice(0, version)
-    .every(({ origin }, at) => !origin || origin.name === names[at]);
-  const isInPlace = version <= steps.length && hasSameNames;
-  // A list that was written anew for PostgreSQL, as by Prisma or Drizzle, has no version in common with it.
-  if (applied.length > 0 && !hasCommonStep) return isInPlace ? migrations.slice(0, version) : migrations;
-
-  const pendingCount = migrationPlanOf(history, steps).steps.length - version;
-  if (pendingCount >= 0) return migrations.slice(0, steps.length - pendingCount);
+  const title = migrationTitleOf(steps[changed.version - 1] ?? changed, service);
   throw refusal(
-    `SQLite has version ${version}, and this program knows ${steps.length}. Use the newer one.`,
+    `${title} has changed since an earlier attempt created its tables in this database. ` +
+      'Name an empty database.',
   );
 }
 

@@ -5,7 +5,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 const isTimestampType = (type: string): boolean => type === 'timestamp' || type === 'timestamptz';
 
-const zonedTime = /(Z|:\d\d(\.\d+)?[+-][\d:]+)$/;
+export const isNumberType = (type: string): boolean =>
+  ['int2', 'int4', 'int8', 'numeric', 'float4', 'float8'].includes(type);
 
 /** Returns why a value cannot be sent to a column of this type, if it cannot. */
 export function problemOf(value: SQLOutputValue, type: string): string | undefined {
@@ -19,10 +20,22 @@ export function problemOf(value: SQLOutputValue, type: string): string | undefin
       : undefined;
   }
   if (value.includes('\0')) return 'PostgreSQL cannot store NUL in text';
-  if (type === 'timestamp' && zonedTime.test(value) && new Date(value).getTimezoneOffset()) {
-    return 'a TIMESTAMP is read as local time, so use TIMESTAMPTZ, or set TZ=UTC here and for the service';
+  if (type === 'timestamp' && isReadAsOtherInstant(value)) {
+    return (
+      'a TIMESTAMP is read as local time, which is another instant here. ' +
+      'Use TIMESTAMPTZ, or set TZ=UTC for the copy and the service'
+    );
   }
   return undefined;
+}
+
+/** A TIMESTAMP gets the time in UTC, and the driver reads it in the zone of its process. */
+function isReadAsOtherInstant(text: string): boolean {
+  const wholeMs = parseTime(text)?.wholeMs;
+  if (wholeMs === undefined) return false;
+
+  const withoutZone = new Date(wholeMs).toISOString().slice(0, -1);
+  return Date.parse(withoutZone) !== wholeMs;
 }
 
 /** PostgreSQL parses each value as text, by the type of its column. */
@@ -39,7 +52,7 @@ export function isStoredExactly(sent: string | null, stored: string | null, type
   if (type === 'bool') return sent === (stored === 'true' ? '1' : '0');
   if (isTimestampType(type)) return instantOf(sent) === instantOf(stored);
   if (type === 'jsonb') return isDeepStrictEqual(JSON.parse(sent), JSON.parse(stored));
-  if (!['int2', 'int4', 'int8', 'numeric', 'float4', 'float8'].includes(type)) return false;
+  if (!isNumberType(type)) return false;
 
   // The two sides may print one floating-point number with different digits.
   const isSameFloat = type === 'float8' && sent === String(Number(stored));
@@ -59,12 +72,17 @@ function decimalOf(text: string): string {
 
 const timeParts = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(?:\.(\d+))?)? ?(?:Z|([+-]\d\d):?(\d\d)?)?$/;
 
-/** A time without a zone is in UTC, as SQLite writes it. The digits below a millisecond count too. */
-function instantOf(text: string): string {
+/** A time without a zone is in UTC, as SQLite writes it. `fraction` has the digits below a second. */
+function parseTime(text: string): { wholeMs: number; fraction: string } | undefined {
   const parts = timeParts.exec(text);
-  if (parts === null) return text;
+  if (parts === null) return undefined;
 
   const [, day, time = '00:00', seconds = ':00', fraction = '', hours = '+00', minutes = '00'] = parts;
   const wholeMs = Date.parse(`${day}T${time}${seconds}${hours}:${minutes}`);
-  return Number.isNaN(wholeMs) ? text : `${wholeMs}.${fraction.replace(/0+$/, '')}`;
+  return Number.isNaN(wholeMs) ? undefined : { wholeMs, fraction: fraction.replace(/0+$/, '') };
+}
+
+function instantOf(text: string): string {
+  const time = parseTime(text);
+  return time === undefined ? text : `${time.wholeMs}.${time.fraction}`;
 }

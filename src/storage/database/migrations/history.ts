@@ -116,7 +116,7 @@ export function checkMigrationHistory(
     throw refusal(
       moved === undefined
         ? `${migrationTitleOf(step, owner)} was edited after it was applied: restore it and append a ` +
-            `new one. In development on SQLite, holdfast db reset ${owner} starts an empty database. ` +
+            `new one. In development on SQLite, npx holdfast db reset ${owner} starts an empty database. ` +
             `If both texts have the same effect, ${option}`
         : `The migrations of ${owner} were reordered: the database applied as migration ${number} what is ` +
             `now migration ${moved.version}. Move it back, and append the others after it.`,

@@ -18,7 +18,7 @@ import { schemaFromUrl, schemaParameterOf } from './url.ts';
 export interface PostgresOptions
   extends PostgresHostGroupOptions,
     ServiceTableFilter,
-    Pick<PlacementOptions, 'host' | 'refusalIfNew' | 'isCopy'> {
+    Pick<PlacementOptions, 'host' | 'expectations' | 'isCopy'> {
   readonly connections?: ProcessConnections | undefined;
   readonly serviceMigrations?: Migrations | undefined;
 }
@@ -121,7 +121,7 @@ function placementOptionsOf(
   options: PostgresOptions,
   warn: WarnOnce,
 ): PlacementOptions | undefined {
-  const { host, service, hasNoMigrations, connections, serviceMigrations, refusalIfNew, isCopy } = options;
+  const { host, service, hasNoMigrations, connections, serviceMigrations, expectations, isCopy } = options;
   if (service === undefined) return undefined;
 
   return {
@@ -129,7 +129,7 @@ function placementOptionsOf(
     service,
     hasNoMigrations,
     migrations: serviceMigrations,
-    refusalIfNew,
+    expectations,
     isCopy,
     namesSchema: schemaParameterOf(url) !== undefined,
     prefersOwnSchema: connections?.urlWithSchemas === url,

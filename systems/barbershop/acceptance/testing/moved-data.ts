@@ -9,7 +9,7 @@ export async function openAndCopy(shop, env) {
 
   const database = await newPostgres();
   onTestFinished(() => database.remove());
-  const { code, text } = await shop.run(['db', 'copy'], database.env);
+  const { code, text } = await shop.run(['db', 'copy', '--yes'], database.env);
   expect(code, text).toBe(0);
   return database.place.url;
 }

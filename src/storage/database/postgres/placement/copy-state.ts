@@ -2,7 +2,7 @@
  * Migrations commit one by one, so a failed `db copy` leaves tables that look like the service's data. A
  * history of its own tells them apart: it has version 1 from before the first table, and 2 at the end.
  */
-import { PlaceRefusal } from '../../place-refusal.ts';
+import { WrongDatabaseError } from '../../wrong-database-error.ts';
 import { hasDataIn, type Query, type SurveyedSchema, versionsIn } from './survey.ts';
 
 export const copyHistoryOf = (service: string): string => `${service}/db-copy`;
@@ -18,13 +18,13 @@ export async function checkCopyState(
   const version = (await versionsIn(query, schema)).get(copyHistoryOf(service));
 
   if (!isCopy && version === copyVersions.begun) {
-    throw new PlaceRefusal(
+    throw new WrongDatabaseError(
       `PostgreSQL has only an unfinished copy of ${service}. ` +
         'Run npx holdfast db copy again, or remove DATABASE_URL to go on with SQLite.',
     );
   }
   if (isCopy && version === undefined && (await hasDataIn(query, schema, { service }))) {
-    throw new PlaceRefusal(
+    throw new WrongDatabaseError(
       `PostgreSQL has tables of ${service} already, in the schema ${schema.name}. Name an empty database.`,
     );
   }

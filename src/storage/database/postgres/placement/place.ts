@@ -7,14 +7,17 @@ import type { Migrations } from '../../migrations/list.ts';
 import { migrationsRecordedByOtherTool } from '../../migrations/other-tools.ts';
 import { tablesLeftBy, tablesNamedBy } from '../../named-tables.ts';
 import { quoteIdentifier } from '../../sql-text.ts';
+import type { PostgresExpectations } from '../../wrong-database-error.ts';
 import { migrationLock } from '../transaction.ts';
 import { tableLabel } from './catalog-objects.ts';
 import { checkCopyState } from './copy-state.ts';
 import { type FoundPlace, locateService, type PlacementRequest } from './locate.ts';
 import { createOwnSchema } from './own-schema.ts';
+import { checkRestoreMarks, restoreMarksSql } from './restore-marks.ts';
 import {
   existingTables,
   hasDataIn,
+  hasTablesInAny,
   type Query,
   queryOn,
   recordColumns,
@@ -34,8 +37,7 @@ export interface PlacementOptions
   readonly migrations: Migrations | undefined;
   /** Whether a new service gets a schema of its own even if the default schema has room for it. */
   readonly prefersOwnSchema: boolean;
-  /** Thrown if no schema of the database has anything of the service. */
-  readonly refusalIfNew?: HoldfastError | undefined;
+  readonly expectations?: PostgresExpectations | undefined;
   /** Whether `db copy` opens the database. */
   readonly isCopy?: boolean | undefined;
 }
@@ -59,6 +61,7 @@ interface SessionFacts {
   readonly defaultPath: string;
   readonly isUserSchema: boolean;
   readonly mayCreateSchema: boolean;
+  readonly restoreMarks: readonly string[];
 }
 
 /** The advisory lock under which services are placed. It must not change: earlier releases take it too. */
@@ -76,8 +79,12 @@ export async function placeService(
     current_setting('search_path') AS "defaultPath",
     coalesce(current_schema() = current_user AND current_setting('search_path') ~ '[$]user', false)
       AS "isUserSchema",
-    has_database_privilege(current_database(), 'CREATE') AS "mayCreateSchema"`);
-  const { current, defaultPath, ...connection } = must(facts, 'a row');
+    has_database_privilege(current_database(), 'CREATE') AS "mayCreateSchema",
+    ${restoreMarksSql} AS "restoreMarks"`);
+  const { current, defaultPath, restoreMarks, ...connection } = must(facts, 'a row');
+  const { expectations = {} } = options;
+  checkRestoreMarks(restoreMarks, expectations);
+
   const request = { ...options, ...connection, defaultSchema: current ?? engine.schema ?? 'public' };
 
   const schemas = await surveySchemas(read);
@@ -86,8 +93,9 @@ export async function placeService(
 
   // A service usually has its tables where it was found, which saves a query of each other schema.
   const candidates = found === undefined ? schemas : [found.schema, ...schemas];
-  const isNew = options.refusalIfNew !== undefined && !(await hasTablesInAny(read, candidates, request));
-  const refusal = isNew ? options.refusalIfNew : undefined;
+  const { refusalIfNew } = expectations;
+  const isNew = refusalIfNew !== undefined && !(await hasTablesInAny(read, candidates, request.service));
+  const refusal = isNew ? refusalIfNew : undefined;
   // A service without migrations leaves no trace if its user may not write the record, so that is tried.
   if (refusal !== undefined && options.migrations?.length !== 0) throw refusal;
 
@@ -98,20 +106,6 @@ export async function placeService(
   const subject = `The placement of ${options.service}`;
   const recorded = await retryWhileLocked(options, subject, () => tryToRecord(engine, request, refusal));
   return { ...(recorded ?? place), defaultPath };
-}
-
-/** The service's record counts as its tables. The tables of Holdfast count only if they have rows of it. */
-async function hasTablesInAny(
-  query: Query,
-  schemas: readonly SurveyedSchema[],
-  { service }: Request,
-): Promise<boolean> {
-  for (const schema of schemas) {
-    const record = (await recordsIn(query, schema)).find((each) => each.service === service);
-    if (record !== undefined && record.state !== 'provisional') return true;
-    if (await hasDataIn(query, schema, { service })) return true;
-  }
-  return false;
 }
 
 /** Returns undefined if the database user may not write the record. A `refusal` is thrown in its place. */

@@ -98,6 +98,20 @@ export async function hasDataIn(
   return false;
 }
 
+/** The service's record counts as its tables. The tables of Holdfast count only if they have rows of it. */
+export async function hasTablesInAny(
+  query: Query,
+  schemas: readonly SurveyedSchema[],
+  service: string,
+): Promise<boolean> {
+  for (const schema of schemas) {
+    const record = (await recordsIn(query, schema)).find((each) => each.service === service);
+    if (record !== undefined && record.state !== 'provisional') return true;
+    if (await hasDataIn(query, schema, { service })) return true;
+  }
+  return false;
+}
+
 export async function isSchemaEmpty(query: Query, schema: string): Promise<boolean> {
   const select = `SELECT FROM pg_depend JOIN pg_namespace n ON n.oid = refobjid
     WHERE refclassid = 'pg_namespace'::regclass AND deptype = 'n' AND nspname = $1 LIMIT 1`;

@@ -1,28 +1,28 @@
 /** Which database a service's variables select, in the form in which it is recorded. */
 
 import { resolve } from 'node:path';
-import { isSqliteFileGone, type RecordedPlace, realPathOf } from '../../data-folder/index.ts';
+import { type DatabaseLocation, isSqliteFileGone, realPathOf } from '../../data-folder/index.ts';
 import { databasePlace, sqliteInMemoryPath } from '../place.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** Returns undefined for a database in memory. */
-export function selectedPlaceOf(service: string, variables: Variables): RecordedPlace | undefined {
+export function selectedLocationOf(service: string, variables: Variables): DatabaseLocation | undefined {
   const place = databasePlace(service, variables);
   if ('url' in place) return recordedDatabaseOf(place.url);
   return place.file === sqliteInMemoryPath ? undefined : { file: resolve(place.file) };
 }
 
-const nameOf = (place: RecordedPlace): string =>
-  'file' in place ? realPathOf(place.file) : `postgres:${place.database}`;
+const nameOf = (location: DatabaseLocation): string =>
+  'file' in location ? realPathOf(location.file) : `postgres:${location.database}`;
 
-export const isSamePlace = (one: RecordedPlace, other: RecordedPlace): boolean =>
+export const isSameLocation = (one: DatabaseLocation, other: DatabaseLocation): boolean =>
   nameOf(one) === nameOf(other);
 
-export const isExistingFile = (place: RecordedPlace): boolean =>
-  'file' in place && !isSqliteFileGone(place.file);
+export const isExistingFile = (location: DatabaseLocation): boolean =>
+  'file' in location && !isSqliteFileGone(location.file);
 
-function recordedDatabaseOf(url: string): RecordedPlace {
+function recordedDatabaseOf(url: string): DatabaseLocation {
   // A list of hosts is not a valid URL.
   const [hosts = ''] = /\/\/[^/?#]*/.exec(url) ?? [];
   const { pathname, searchParams } = new URL(url.replace(hosts, '//host'));
@@ -34,12 +34,19 @@ function recordedDatabaseOf(url: string): RecordedPlace {
 }
 
 /** Data without a record is in the SQLite file that the service would use with fewer variables. */
-export function unrecordedFileOf(service: string, variables: Variables): RecordedPlace | undefined {
+export function unrecordedFileOf(service: string, variables: Variables): DatabaseLocation | undefined {
   return [variables.DATABASE_FILE, undefined]
     .flatMap(
-      (file) => selectedPlaceOf(service, { ...variables, DATABASE_URL: '', DATABASE_FILE: file }) ?? [],
+      (file) => selectedLocationOf(service, { ...variables, DATABASE_URL: '', DATABASE_FILE: file }) ?? [],
     )
     .find(isExistingFile);
+}
+
+/** Returns the file that the service has, or would create, without a URL. */
+export function sqliteFileOf(service: string, variables: Variables): string | undefined {
+  const location =
+    unrecordedFileOf(service, variables) ?? selectedLocationOf(service, { ...variables, DATABASE_URL: '' });
+  return location !== undefined && 'file' in location ? location.file : undefined;
 }
 
 /** Whether the service has applied a migration to this existing file. */

@@ -1,2 +1,0 @@
-export { PlaceRefusal } from '../place-refusal.ts';
-export { ServicePlaceRecord } from './place-record.ts';
