@@ -34,6 +34,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
   database: async () => (await import('./database/bench.ts')).benchDatabase(),
   'db-copy': async () => (await import('./database/copy.ts')).benchDatabaseCopy(),
+  backup: async () => (await import('./database/backup.ts')).benchBackup(),
   api: async () => (await import('./api/bench.ts')).benchTypedApiOverhead(),
   endpoints: async () => (await import('./endpoints/bench.ts')).benchEndpoints(),
   shop: async () => (await import('./shop/bench.ts')).benchShop(),

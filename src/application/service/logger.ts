@@ -17,6 +17,7 @@ export function serviceLogger(
     about: { name: definition.name, version: definition.version, instance: env.instance },
     trace: currentContext,
     command: env.variables.HOLDFAST_STARTED_AS,
+    commandOptions: env.variables.HOLDFAST_COMMAND_OPTIONS,
     wallMs: () => host.clock.wallMs(),
   });
 }

@@ -1,4 +1,4 @@
-import { withHoldfastCommand } from '../std/index.ts';
+import { withCommandOptions, withHoldfastCommand } from '../std/index.ts';
 import {
   callbackLogDestination,
   FileLogDestination,
@@ -67,6 +67,8 @@ export interface LoggerOptions {
   readonly wallMs?: (() => number) | undefined;
   /** @internal The words that start Holdfast, for a command that the text of `error` advises. */
   readonly command?: string | undefined;
+  /** @internal The `--config` and `--data` of such a command. */
+  readonly commandOptions?: string | undefined;
 }
 
 export function createLogger(options: LoggerOptions): Logger {
@@ -74,7 +76,10 @@ export function createLogger(options: LoggerOptions): Logger {
   const destination =
     options.write === undefined ? standardOutputLogDestination() : callbackLogDestination(options.write);
   const lines = linesOf(options, { destination, wallMs, trace });
-  const copies: Copies = { take: undefined, wallMs, trace, command: options.command };
+  const { command, commandOptions = '' } = options;
+  const withCommand = (text: string): string =>
+    withHoldfastCommand(withCommandOptions(text, commandOptions), command);
+  const copies: Copies = { take: undefined, wallMs, trace, withCommand };
   const root = new LevelLogger(lines, weights[options.level], destination, copies, {});
   const log = options.service === undefined ? root : root.child({ service: options.service });
   if (destination instanceof FileLogDestination) {
@@ -123,7 +128,7 @@ interface Copies {
   take: ((record: LogRecord) => void) | undefined;
   readonly wallMs: () => number;
   readonly trace: () => LogTraceIds | undefined;
-  readonly command: string | undefined;
+  readonly withCommand: (text: string) => string;
 }
 
 type Phrase = string | LogFields;
@@ -197,8 +202,7 @@ class LevelLogger implements Logger {
     const lead = typeof phrase === 'string' ? phrase : '';
     let given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
     if (isRepeatedConsequence(given.error, this.#copies.wallMs)) return;
-    if (typeof given.error === 'string')
-      given = { ...given, error: withHoldfastCommand(given.error, this.#copies.command) };
+    if (typeof given.error === 'string') given = { ...given, error: this.#copies.withCommand(given.error) };
 
     const own = sanitizeLogFields(
       weights[level] >= weights.error || isBug(given.error) ? withErrorStackField(given) : given,

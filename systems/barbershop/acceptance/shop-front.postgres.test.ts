@@ -84,7 +84,7 @@ describe.each(databases)('the shop front on %s', (database, newDatabase) => {
     ]);
   });
 
-  // On PostgreSQL these are in the database's own dump.
+  // On PostgreSQL, a restore needs another database.
   if (database === 'SQLite')
     it('restores pictures, groups and own terms from a backup', async () => {
       const { owner, served } = shop;

@@ -137,7 +137,6 @@ const Readiness = z.object({
   mail_test: z.object({ tested_at: Timestamp, is_sent: z.boolean() }).nullable(),
   last_backup_at: Timestamp.nullable(),
   is_backup_recent: z.boolean(),
-  needs_database_dump: z.boolean().describe('True on PostgreSQL.'),
 });
 export type Readiness = z.infer<typeof Readiness>;
 

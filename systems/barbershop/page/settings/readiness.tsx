@@ -178,18 +178,12 @@ function legalCheck({ face }: Shop): Check {
   };
 }
 
-function backupCheck({
-  last_backup_at: at,
-  is_backup_recent: isRecent,
-  needs_database_dump: needsDump,
-}: Readiness): Check {
+function backupCheck({ last_backup_at: at, is_backup_recent: isRecent }: Readiness): Check {
   const age = at && DateTime.fromISO(at).toRelative();
   const finding = age ? t('The last backup was made {age}.', { age }) : t('No backup is recorded.');
-  const dumpNote = needsDump ? t('PostgreSQL also needs pg_dump, which this page cannot check.') : '';
   return {
     title: t('Backup'),
-    finding: `${finding} ${dumpNote}`,
-    test: needsDump && t('To check it, restore both files on another computer.'),
+    finding,
     remedy:
       !isRecent &&
       t('Run this every day, with your data folder: {command}', {

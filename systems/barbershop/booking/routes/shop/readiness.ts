@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Middleware, MiddlewareContext } from 'holdfast/api';
-import { isSqlite } from '../../../dialect.ts';
 import { isThisMachine, mailTransportOf } from '../../../mail/security.ts';
 import { publicOriginOf } from '../../../mail/settings.ts';
 import type { AuthenticatedCaller } from '../../../tokens.ts';
@@ -35,7 +34,6 @@ export const readinessHandlers = {
       mail_test: await readMailTest(database, config),
       last_backup_at: backupAtMs === undefined ? null : new Date(backupAtMs).toISOString(),
       is_backup_recent: backupAtMs !== undefined && nowMsOf(context) - backupAtMs < limits.backupAgeMsMax,
-      needs_database_dump: !isSqlite(database),
     };
   },
 
