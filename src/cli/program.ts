@@ -66,7 +66,7 @@ function invocationOf(command: Command, surroundings: Surroundings): CommandInvo
   const options = command.optsWithGlobals<CommandInvocation['options']>();
   // Services, and the processes that a command starts, print commands too.
   const commandOptions = commandOptionsOf(options, surroundings.folder);
-  surroundings.environment.HOLDFAST_COMMAND_OPTIONS = commandOptions;
+  surroundings.environment.HOLDFAST_STARTED_WITH = commandOptions;
   surroundings.out.commandOptions = commandOptions;
   surroundings.err.commandOptions = commandOptions;
 

@@ -17,7 +17,7 @@ export function serviceLogger(
     about: { name: definition.name, version: definition.version, instance: env.instance },
     trace: currentContext,
     command: env.variables.HOLDFAST_STARTED_AS,
-    commandOptions: env.variables.HOLDFAST_COMMAND_OPTIONS,
+    commandOptions: env.variables.HOLDFAST_STARTED_WITH,
     wallMs: () => host.clock.wallMs(),
   });
 }
