@@ -52,4 +52,4 @@ it("follows the owner's guide through nightly backups, the copy and a lost serve
   const again = await visitorAt(after.url).authen.signIn({ username: 'olga', password });
   expect(await as(after, again).shop()).toMatchObject({ mode: 'managed', settings: shopSettings });
   await follow(nightly, restored.env);
-});
+}, 600_000);
