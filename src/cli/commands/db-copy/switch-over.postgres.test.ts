@@ -1,7 +1,8 @@
-import { cpSync, globSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempDisposableSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { coordinationMigrations } from '../../../servers/serve/index.ts';
 import { ServiceDatabaseRecord } from '../../../storage/database/database-record/index.ts';
@@ -78,37 +79,47 @@ async function rowsAfterWayBack(project) {
   });
 }
 
-it('leads to all rows both ways after a kill between any two steps of its end', async () => {
+const saved = mkdtempDisposableSync(join(tmpdir(), 'holdfast-killed-'));
+let saving;
+afterAll(saved.remove);
+
+async function copyKilledBefore(step) {
   const project = new UsersProject();
-  const start = join(project.path, 'start');
-  const killed = join(project.path, 'killed');
+  const { env, remove } = await newPostgres();
+  onTestFinished(remove);
+  saving ??= saveKilledData(project, saved.path);
+  await saving;
+  replaceFolder(saved.path, project.data);
+
   const NODE_OPTIONS = `--import ${project.write('killer.mjs', killer)}`;
-  await saveKilledData(project, start);
+  const copy = await project.command('db copy', { ...env, NODE_OPTIONS, KILL_AT: String(step) });
+  return { project, env, copy };
+}
 
-  // Three files and their logs, three marks, the list of the files, and two records that change twice.
-  const stepCount = 14;
-  for (let step = 1; step <= stepCount + 1; step++) {
-    await using resources = new AsyncDisposableStack();
-    const { env, remove } = await newPostgres();
-    resources.defer(remove);
-    replaceFolder(start, project.data);
+/** Three files and their logs, three marks, the list of the files, and two records that change twice. */
+const steps = Array.from({ length: 14 }, (_, index) => index + 1);
 
-    const copy = await project.command('db copy', { ...env, NODE_OPTIONS, KILL_AT: String(step) });
-    expect(copy.code, `step ${step}: ${copy.text}`).toBe(step > stepCount ? 0 : null);
-    if (step > stepCount) break;
+it.each(steps)('leads to all rows both ways after a kill before step %i of its end', async (step) => {
+  const { project, env, copy } = await copyKilledBefore(step);
+  expect(copy.code, copy.text).toBeNull();
 
-    replaceFolder(project.data, killed);
-    expect(await rowsAfterWayBack(project), `step ${step}`).toEqual(allRows);
+  const killed = join(project.path, 'killed');
+  replaceFolder(project.data, killed);
+  expect(await rowsAfterWayBack(project)).toEqual(allRows);
 
-    replaceFolder(killed, project.data);
-    const repeat = await project.command('db copy', env);
-    expect(repeat.code, `step ${step}: ${repeat.text}`).toBe(0);
-    await expectStartsAllowed(project, env);
-    const copied = Object.entries(selects).map(([name, select]) =>
-      askPostgres(`SET search_path = ${name}; ${select}`, env.DATABASE_URL),
-    );
-    expect(await Promise.all(copied), `step ${step}`).toEqual(allRows);
-    expect(globSync(join(project.data, 'data/*/*.sqlite*')), `step ${step}`).toEqual([]);
-    expect(await rowsAfterWayBack(project), `step ${step}`).toEqual(allRows);
-  }
-}, 900_000);
+  replaceFolder(killed, project.data);
+  const repeat = await project.command('db copy', env);
+  expect(repeat.code, repeat.text).toBe(0);
+  await expectStartsAllowed(project, env);
+  const copied = Object.entries(selects).map(([name, select]) =>
+    askPostgres(`SET search_path = ${name}; ${select}`, env.DATABASE_URL),
+  );
+  expect(await Promise.all(copied)).toEqual(allRows);
+  expect(globSync(join(project.data, 'data/*/*.sqlite*'))).toEqual([]);
+  expect(await rowsAfterWayBack(project)).toEqual(allRows);
+});
+
+it('has no further step', async () => {
+  const { copy } = await copyKilledBefore(steps.length + 1);
+  expect(copy.code, copy.text).toBe(0);
+});
