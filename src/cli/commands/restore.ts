@@ -102,18 +102,15 @@ async function openPostgres(
 
 function databasesNotRestored(
   site: ProjectDataLocation,
-  { databases = [], services }: BackupManifest,
+  { databases = [] }: BackupManifest,
   areLoaded: boolean,
 ): ReadonlyMap<string, string> {
   const dumped = databases.flatMap((database) => database.services);
   if (!areLoaded)
     return new Map([...site.elsewhere, ...dumped.map((name) => [name, 'PostgreSQL'] as const)]);
 
-  // In an empty folder, DATABASE_URL is taken for that of every service, even of one without a database.
-  const unrecorded = services.filter(
-    (name) => site.postgres?.records.has(name) && !site.postgres.records.get(name),
-  );
-  return elsewhereExcept(site, [...dumped, ...unrecorded]);
+  // What was on PostgreSQL before the restore has been replaced, and the records with it.
+  return elsewhereExcept(site, [...dumped, ...(site.postgres?.records.keys() ?? [])]);
 }
 
 function checkFit(

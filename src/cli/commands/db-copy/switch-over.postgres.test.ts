@@ -1,4 +1,4 @@
-import { cpSync, globSync, mkdirSync, mkdtempDisposableSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, globSync, mkdirSync, mkdtempDisposableSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -80,15 +80,13 @@ async function rowsAfterWayBack(project) {
 }
 
 const saved = mkdtempDisposableSync(join(tmpdir(), 'holdfast-killed-'));
-let saving;
 afterAll(saved.remove);
 
 async function copyKilledBefore(step) {
   const project = new UsersProject();
   const { env, remove } = await newPostgres();
   onTestFinished(remove);
-  saving ??= saveKilledData(project, saved.path);
-  await saving;
+  if (!existsSync(join(saved.path, 'data'))) await saveKilledData(project, saved.path);
   replaceFolder(saved.path, project.data);
 
   const NODE_OPTIONS = `--import ${project.write('killer.mjs', killer)}`;
