@@ -9,13 +9,13 @@ import { writeBenchmarkReport } from '../measure/report.ts';
 const holdfastBin = join(import.meta.dirname, '../../src/cli/bin.mjs');
 
 /** These rows take 1 GB with their index. ROWS chooses another size. */
-const largeRowCount = Number(process.env.ROWS ?? 4_500_000);
+const largeRowCount = Number(process.env.ROWS ?? 4_200_000);
 
 const migrations = [
   'CREATE TABLE orders (id {id}, email TEXT NOT NULL, cents BIGINT NOT NULL, placed {timestamp}, note TEXT)',
 ];
 
-const fillSql = (rowCount: number): string => `INSERT INTO orders
+const fillSql = (rowCount: number): string => `INSERT INTO orders OVERRIDING SYSTEM VALUE
   SELECT n, 'customer' || n % 100000 || '@example.com', n % 10000, to_timestamp(1700000000 + n),
     'Please leave the parcel with the neighbour if nobody is at home. Reference of the payment: '
       || md5(n::text)
