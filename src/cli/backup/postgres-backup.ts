@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
 import {
@@ -66,15 +66,8 @@ export class PostgresBackup {
       mkdirSync(folder, { mode: 0o700 });
       for (const [index, { source }] of this.#sources.entries()) {
         const { dump, contents } = dumpEntryNamesOf(index);
-        const progress = new ProgressBar(out);
-        const onProgress = (byteCount: number): void => {
-          if (byteCount < limits.progressBytesMin) return;
-          progress.count(
-            `Dumping "${databases[index]?.name}": ${Math.floor(byteCount / 2 ** 20)} MiB written`,
-          );
-        };
         const files = { dump: join(folder, dump), contents: join(folder, contents) };
-        await source.dump(files, onProgress).finally(() => progress.end());
+        await showingGrowth(files.dump, `Dumping "${databases[index]?.name}"`, out, source.dump(files));
       }
       return databases;
     });
@@ -98,6 +91,29 @@ export class PostgresBackup {
       );
     }
     return { name, services, tableCount };
+  }
+}
+
+async function showingGrowth(
+  file: string,
+  title: string,
+  out: TerminalOutput,
+  work: Promise<void>,
+): Promise<void> {
+  const progress = new ProgressBar(out);
+  const show = (): void => {
+    const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+    if (size >= limits.progressBytesMin)
+      progress.count(`${title}: ${Math.floor(size / 2 ** 20)} MiB written`);
+  };
+
+  const timer = setInterval(show, limits.progressPeriodMs);
+  try {
+    await work;
+    show();
+  } finally {
+    clearInterval(timer);
+    progress.end();
   }
 }
 

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Readable, Writable } from 'node:stream';
+import type { Writable } from 'node:stream';
 import { type ConnectionOptions, getCACertificates } from 'node:tls';
 import pg from 'pg';
 import { HoldfastError, ignore } from '../../../foundation/std/index.ts';
@@ -32,8 +32,8 @@ interface ProgramRun {
   readonly args: readonly string[];
   /** The database to connect to, if any. */
   readonly database?: PostgresUrlSettings;
-  /** Writes the program's input, or reads its output. */
-  transfer(streams: { readonly stdin: Writable; readonly stdout: Readable }): Promise<void>;
+  /** It is read to its end, even if the program exits earlier. */
+  readonly input?: AsyncIterable<Uint8Array>;
 }
 
 /** Rejects with the program's own error if it fails. */
@@ -43,7 +43,11 @@ export async function runClientProgram(name: ClientProgram, run: ProgramRun): Pr
   const args = url === undefined ? run.args : [`--dbname=${url}`, '--no-password', ...run.args];
 
   const env = { ...process.env, PGPASSWORD: password };
-  const child = spawn(requireClientProgram(name), args, { env, windowsHide: true });
+  const child = spawn(requireClientProgram(name), args, {
+    env,
+    stdio: ['pipe', 'ignore', 'pipe'],
+    windowsHide: true,
+  });
   const closed = once(child, 'close');
   let complaint = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -53,7 +57,7 @@ export async function runClientProgram(name: ClientProgram, run: ProgramRun): Pr
   child.stdin.on('error', ignore);
 
   try {
-    const [[code, signal]] = await Promise.all([closed, run.transfer(child)]);
+    const [[code, signal]] = await Promise.all([closed, feed(child.stdin, run.input)]);
     if (code === 0) return;
     throw new HoldfastError(
       'unavailable',
@@ -62,6 +66,14 @@ export async function runClientProgram(name: ClientProgram, run: ProgramRun): Pr
   } finally {
     child.kill();
   }
+}
+
+/** Unlike a pipeline, this does not fail if the program exits as soon as it has read all that it needs. */
+async function feed(input: Writable, chunks: AsyncIterable<Uint8Array> | undefined): Promise<void> {
+  for await (const chunk of chunks ?? []) {
+    if (!input.destroyed) await new Promise((resolve) => input.write(chunk, resolve));
+  }
+  input.end();
 }
 
 /** Returns a URL without the password, which every user of the machine could read in a command line. */

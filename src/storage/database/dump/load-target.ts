@@ -7,7 +7,6 @@ import { hash, randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Writable } from 'node:stream';
 import { isRestoredBy, restoreMarkPrefixes } from '../postgres/placement/restore-marks.ts';
 import { runClientProgram } from './client-program.ts';
 import type { DatabaseFacts, DirectConnection } from './direct-connection.ts';
@@ -73,7 +72,7 @@ export class LoadTarget {
     await runClientProgram('pg_restore', {
       args: ['--single-transaction', '--no-owner', '--no-privileges', `--use-list=${list}`],
       database: this.#connection.settings,
-      transfer: ({ stdin }) => feed(stdin, dump),
+      input: dump,
     });
   }
 
@@ -99,12 +98,4 @@ function withoutProvided(contents: string, schemas: readonly string[]): string {
     .split('\n')
     .filter((line) => !isProvided(line))
     .join('\n');
-}
-
-/** Unlike a pipeline, this does not fail if the program exits as soon as it has read all that it needs. */
-async function feed(input: Writable, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-  for await (const chunk of chunks) {
-    if (!input.destroyed) await new Promise((resolve) => input.write(chunk, resolve));
-  }
-  input.end();
 }

@@ -1,5 +1,3 @@
-import { createWriteStream } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
 import { must } from '../../../foundation/std/index.ts';
 import { isHalfRestored, isRestoredBy } from '../postgres/placement/restore-marks.ts';
 import { hasTablesInAny, surveySchemas } from '../postgres/placement/survey.ts';
@@ -50,29 +48,14 @@ export class DumpSource {
     return isReplaced ? `is not the one into which ${service} was restored` : undefined;
   }
 
-  /** `onProgress` receives the number of bytes that are written. */
-  async dump(files: DumpFiles, onProgress: (byteCount: number) => void): Promise<void> {
-    async function* counted(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
-      let byteCount = 0;
-      for await (const chunk of chunks) {
-        byteCount += chunk.length;
-        onProgress(byteCount);
-        yield chunk;
-      }
-    }
-    const open = (file: string) => createWriteStream(file, { mode: 0o600 });
-
-    // The dump goes through a pipe, so that pg_dump ends if this process is killed.
+  async dump({ dump, contents }: DumpFiles): Promise<void> {
+    const snapshot = must(this.#snapshot, 'a pinned moment');
     await runClientProgram('pg_dump', {
-      args: ['--format=custom', '--compress=1', `--snapshot=${must(this.#snapshot, 'a pinned moment')}`],
+      args: ['--format=custom', '--compress=1', `--snapshot=${snapshot}`, `--file=${dump}`],
       database: this.#connection.settings,
-      transfer: ({ stdout }) => pipeline(stdout, counted, open(files.dump)),
     });
     await this.#connection.run('ROLLBACK');
 
-    await runClientProgram('pg_restore', {
-      args: ['--list', files.dump],
-      transfer: ({ stdout }) => pipeline(stdout, open(files.contents)),
-    });
+    await runClientProgram('pg_restore', { args: ['--list', `--file=${contents}`, dump] });
   }
 }
