@@ -10,7 +10,7 @@ import { checkKeyedDesk, keyedDesk } from './keyed-desk.ts';
 
 const main = path.join(import.meta.dirname, 'testing/keyed-main.ts');
 const killCount = inject('isFull') ? 60 : 10;
-const unitMs = 200;
+const unitMs = 500;
 const below = (count) => Math.floor(Math.random() * count);
 
 it.each([

@@ -29,7 +29,8 @@ export class ScheduleTimings {
     const everyMs = options.everyMs && millisecondsOf(`everyMs of ${name}`, options.everyMs);
     const timing = checkedTimingOf(name, { ...options, everyMs });
     const { cron = '', timeZone = 'UTC' } = timing;
-    if (typeof timeZone !== 'string' || cron.length + timeZone.length > limits.cronLengthMax)
+    const areTexts = typeof cron === 'string' && typeof timeZone === 'string';
+    if (!areTexts || cron.length + timeZone.length > limits.cronLengthMax)
       refuse(
         `The schedule ${name} needs an expression and a zone of up to ${limits.cronLengthMax} characters.`,
       );

@@ -19,6 +19,10 @@ export const runsOfKeySql = (key: string): string =>
 /** A run that waits for a retry does not count. */
 export const unfinishedRunSql = "(run.state <> 'delayed' OR run.is_parked = 1)";
 
+/** The ready runs that take their turn after this due time. `|| ''` keeps the index of all ready jobs out. */
+const laterRunsSql = (key: string, dueMs: string): string =>
+  `${runsOfKeySql(key)} AND run.scheduled > ${dueMs} AND run.is_serial = 1 AND run.state || '' = 'ready'`;
+
 type Run = Pick<JobRow, 'id' | 'schedule_key' | 'scheduled' | 'is_serial'>;
 
 /** Parks those of the jobs just claimed whose turn has not come, and returns the others. */
@@ -39,8 +43,9 @@ export async function parkRunsOutOfTurn<Claimed extends Run>(
     .values()
     .flatMap((runs) => runs.map((run) => [run.id, run.schedule_key, run.scheduled, runs.length]));
   const given = store.givenRows({ job_id: 'TEXT', own_key: 'TEXT', due_ms: 'BIGINT', claimed: 'BIGINT' });
-  const outOfTurn = await query<{ job_id: string }>(
-    `SELECT job_id FROM ${given} WHERE (
+  const outOfTurn = await query<{ job_id: string; own_key: string; due_ms: number; later: number }>(
+    `SELECT job_id, own_key, due_ms, (SELECT count(*) FROM ${laterRunsSql('own_key', 'due_ms')}) AS later
+      FROM ${given} WHERE (
       SELECT count(*) FILTER (WHERE scheduled < due_ms) > 0
         OR count(*) FILTER (WHERE state = 'running') > claimed
         FROM ${runsOfKeySql('own_key')} AND ${unfinishedRunSql})`,
@@ -49,11 +54,16 @@ export async function parkRunsOutOfTurn<Claimed extends Run>(
   const ids = outOfTurn.map(({ job_id }) => job_id);
   if (ids.length === 0) return claimed;
 
-  await query(
-    `UPDATE holdfast_jobs SET state = 'delayed', owner = NULL, is_parked = 1, due = :dueMs
-      WHERE id ${store.inList('ids')}`,
-    { ids, dueMs: store.nowMs() + limits.parkedMs },
-  );
+  const park = "UPDATE holdfast_jobs SET state = 'delayed', owner = NULL, is_parked = 1, due = :dueMs";
+  const dueMs = store.nowMs() + limits.parkedMs;
+  await query(`${park} WHERE id ${store.inList('ids')}`, { ids, dueMs });
+
+  // The rest of a key's backlog is parked with them, or it would use up the following claims.
+  const backlogs = new Map(outOfTurn.filter(({ later }) => later > 0).map((run) => [run.own_key, run.due_ms]));
+  const rest = `SELECT ${store.rowLocation} FROM ${laterRunsSql(':key', ':afterMs')} ${store.skipLocked}`;
+  for (const [key, afterMs] of backlogs)
+    await query(`${park} WHERE ${store.atRowLocations(rest)}`, { name, key, afterMs, dueMs });
+
   const parked = new Set(ids);
   return claimed.filter(({ id }) => !parked.has(id));
 }
