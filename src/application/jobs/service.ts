@@ -7,14 +7,16 @@ import type { JobType } from './job.ts';
 import type { JobRuntime } from './open.ts';
 import { type AnyJobOptions, type JobOptions, planQueues } from './options.ts';
 
+/** The import is lazy because contract files import this folder too, and must not load the database code. */
+const loadRuntime = async (): Promise<typeof import('./open.ts')> => await import('./open.ts');
+
 /** @internal Opens the jobs and schedules of a service without a server. Handlers get `scope`. */
 export async function openJobs(
   options: AnyJobOptions,
   scope: ServiceContext,
   inputSchemas: readonly Schema[] = [],
 ): Promise<JobRuntime> {
-  // The import is lazy because contract files import this folder too, and must not load the database code.
-  return (await import('./open.ts')).openJobRuntime(options, scope, inputSchemas);
+  return (await loadRuntime()).openJobRuntime(options, scope, inputSchemas);
 }
 
 const jobOptions: KnownOptions<AnyJobOptions> = { jobs: true, schedules: true };
@@ -51,6 +53,6 @@ export async function enableEnqueuing<Tables>(
   { service, jobs }: { readonly service: string; readonly jobs: readonly JobType[] },
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const { openJobTable } = await import('./open.ts');
+  const { openJobTable } = await loadRuntime();
   await openJobTable(database as Database<AnyTables>, service, jobs, host);
 }

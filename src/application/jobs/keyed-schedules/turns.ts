@@ -59,7 +59,9 @@ export async function parkRunsOutOfTurn<Claimed extends Run>(
   await query(`${park} WHERE id ${store.inList('ids')}`, { ids, dueMs });
 
   // The rest of a key's backlog is parked with them, or it would use up the following claims.
-  const backlogs = new Map(outOfTurn.filter(({ later }) => later > 0).map((run) => [run.own_key, run.due_ms]));
+  const backlogs = new Map(
+    outOfTurn.filter(({ later }) => later > 0).map((run) => [run.own_key, run.due_ms]),
+  );
   const rest = `SELECT ${store.rowLocation} FROM ${laterRunsSql(':key', ':afterMs')} ${store.skipLocked}`;
   for (const [key, afterMs] of backlogs)
     await query(`${park} WHERE ${store.atRowLocations(rest)}`, { name, key, afterMs, dueMs });
