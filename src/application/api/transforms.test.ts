@@ -234,7 +234,7 @@ it("does not transform a handler's input again in its saga, output or failure", 
   const handlers = {
     buy: (input, { sagas }) => sagas.pay.run(input.lines[0]),
     quote: (input) => input,
-    discount: (input) => Object.assign(input, { price: 1 }),
+    discount: (input) => Object.assign(input, { price: input.price / 2 }),
     decline: (input, { fail }) => fail('declined', input),
   };
   await using app = await startServices([implement(api, { sagas: { pay: echo('pay', Line) }, handlers })]);
@@ -242,7 +242,7 @@ it("does not transform a handler's input again in its saga, output or failure", 
 
   expect(await shop.buy(order)).toEqual({ got: { price: 300 } });
   expect(await shop.quote(order)).toEqual({ price: 200, lines: [{ price: 300 }] });
-  expect(await shop.discount(order)).toEqual({ price: 100, lines: [{ price: 300 }] });
+  await expect(shop.discount(order)).rejects.toMatchObject({ code: 'internal' });
   await expect(shop.decline(order)).rejects.toMatchObject({ data: { price: 200 } });
 });
 

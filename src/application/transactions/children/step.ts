@@ -189,8 +189,9 @@ export class ChildSagaStepRunner {
       throw this.#refusal(`cannot start its child at position ${position}. ${describeError(error)}`);
     }
 
-    const { startedBy, traceparent } = parent;
-    const fields = { id: childSagaIdOf(familyId, position), ...input, startedBy, traceparent };
+    const { checksCopies, startedBy, traceparent } = parent;
+    const id = childSagaIdOf(familyId, position);
+    const fields = { id, ...input, checksCopies, startedBy, traceparent };
     return {
       ...newTransactionRecord(plan.saga, fields, Math.floor(context.host.clock.wallMs())),
       dueMs: null,

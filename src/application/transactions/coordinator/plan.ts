@@ -4,6 +4,7 @@
  */
 import {
   decodeOutput,
+  type EarlierInputs,
   markAsTransformed,
   type Place,
   restoreTransformMarks,
@@ -28,7 +29,10 @@ export const storedStepNameOf = ({ steps }: TransactionDefinition, name: string)
 
 export function newTransactionRecord(
   definition: TransactionDefinition,
-  fields: Pick<TransactionRecord, 'id' | 'input' | 'inputTransforms' | 'startedBy' | 'traceparent'>,
+  fields: Pick<
+    TransactionRecord,
+    'id' | 'input' | 'inputTransforms' | 'checksCopies' | 'startedBy' | 'traceparent'
+  >,
   nowMs: number,
 ): TransactionRecord {
   const record: TransactionRecord = {
@@ -56,6 +60,17 @@ export function newTransactionRecord(
 
 export const transactionInputOf = (record: TransactionRecord): unknown =>
   record.inputWithDefaults ?? record.input;
+
+/** The inputs through whose transforms the values that a step sends may have passed. */
+export function earlierInputsOf(
+  definition: TransactionDefinition | undefined,
+  { checksCopies }: TransactionRecord,
+): EarlierInputs | undefined {
+  if (definition === undefined || checksCopies !== true) return undefined;
+
+  const schemas = [definition.schema, ...definition.steps.map(({ payload }) => payload)];
+  return { schemas: schemas.filter((schema) => schema !== undefined) };
+}
 
 /** Records which parts of the transaction's input, or of a copy of it, have been through a transform. */
 export const markTransactionInput = (

@@ -15,7 +15,7 @@ import { limits } from '../limits.ts';
 import { recoveryPollOptions } from '../timing.ts';
 import { SagaListBackfill } from './backfill.ts';
 import { logTransactionChange } from './messages.ts';
-import { claimTransaction } from './plan.ts';
+import { claimTransaction, earlierInputsOf } from './plan.ts';
 import { TransactionLeaseLostError, TransactionRun, type TransactionRunDependencies } from './run.ts';
 
 export interface TransactionSchedulerOptions extends Pick<TransactionRunDependencies, 'context' | 'log'> {
@@ -138,10 +138,14 @@ export class TransactionScheduler {
   run(record: TransactionRecord): void {
     const { context, definitions } = this.#options;
     const { id, name, traceparent } = record;
-    const run = new TransactionRun(this.#parts, definitions.get(name), record);
+    const definition = definitions.get(name);
+    const run = new TransactionRun(this.#parts, definition, record);
 
     // The run keeps the trace of the request that started it, but not the request's deadline.
-    const ended = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
+    const callContext = new CallContext({ random: context.host.random, traceparent });
+    callContext.earlierInputs = earlierInputsOf(definition, record);
+
+    const ended = runInContext(callContext, () =>
       run.execute().catch((error: unknown) => {
         run.abort(error);
         if (error instanceof AssertionFailure) throw error;
