@@ -162,9 +162,12 @@ it("refuses the saga's input that a remote step's function returns", async () =>
   expect(await runSaga(saga, { line: { price: 2 } })).toContain('the same transform twice');
 });
 
-it('transforms a new value that a step sends', async () => {
-  const saga = defineSaga('order', Line).step('pay', { run: ({ bank }) => bank.charge({ price: 3 }) });
-  expect(await runSaga(saga)).toEqual({ pay: 300 });
+it("transforms a new value that a step sends, unless the saga's input has the transform", async () => {
+  const sagaOf = (schema) =>
+    defineSaga('order', schema).step('pay', { run: ({ bank }) => bank.charge({ price: 3 }) });
+
+  expect(await runSaga(sagaOf(z.object({ price: z.number() })))).toEqual({ pay: 300 });
+  expect(await runSaga(sagaOf(Line))).toContain('the same transform twice');
 });
 
 it.each(receivedValues)("does not transform %s again within a saga's input", async (_, receive) => {
