@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { CommanderError } from 'commander';
 import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
 import { builtinCommands } from './builtins/index.ts';
+import { passLoaderToThreadsAndForks } from './inherit-loader.ts';
 import { commandError, exitCodes, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
 import { ownCommand } from './own-command.ts';
@@ -44,6 +45,9 @@ async function run(): Promise<void> {
   const builtin = builtinCommands.find(({ name }) =>
     [name, builtinCommandPrefix + name].includes(word.text ?? ''),
   );
+  // This precedes the config, which may import a module that starts a thread.
+  if (builtin?.name === 'serve') passLoaderToThreadsAndForks();
+
   const known = builtin !== undefined && !builtin.yieldsToSystem;
   let systems: LoadedSystems = {};
   if (

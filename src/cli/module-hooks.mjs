@@ -1,16 +1,24 @@
 // Module hooks that shorten the start of a process (docs/decisions/0001).
 import fs from 'node:fs';
 import module from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { chunkFolderUrl, openFreshSharedBuild } from './build-file.mjs';
 
 const sourceFolder = new URL('../../src/', import.meta.url).href;
 const compiledFolder = new URL('../../dist/', import.meta.url).href;
-const dependency = /\/node_modules\/(?:kysely|zod|jose|@bufbuild\/protobuf|@connectrpc\/connect)\//;
+const dependencies = ['kysely', 'zod', 'jose', '@bufbuild/protobuf', '@connectrpc/connect'];
 const relative = /^\.\.?\/[\w./-]+\.[jt]s$/;
 
-const isKnown = (url) =>
-  url.startsWith(sourceFolder) || url.startsWith(compiledFolder) || dependency.test(url);
+const knownFolders = [sourceFolder, compiledFolder, ...dependencies.flatMap(ownCopyOf)];
+const isKnown = (url) => knownFolders.some((folder) => url.startsWith(folder));
+
+/** Returns the folder of the copy that Holdfast imports. A user's copy may be of any other version. */
+function ownCopyOf(name) {
+  const searched = module.createRequire(import.meta.url).resolve.paths(name);
+  const folder = searched.map((each) => join(each, name)).find(fs.existsSync);
+  return folder === undefined ? [] : `${pathToFileURL(fs.realpathSync(folder)).href}/`;
+}
 
 /** For a process that runs the sources. */
 export function registerResolveHook() {
@@ -40,8 +48,8 @@ function mustRunSources() {
 
 /**
  * Node resolves each import with several system calls and a parse of package.json. Between the files of
- * Holdfast, and of the pinned dependencies above, the result is known: all are ES modules, and none is a
- * symbolic link.
+ * Holdfast, and of its own copies of the dependencies above, the result is known: all are ES modules, and
+ * none is a symbolic link.
  */
 function resolve(specifier, context, nextResolve) {
   if (specifier.startsWith(chunkFolderUrl)) return { url: specifier, format: 'module', shortCircuit: true };

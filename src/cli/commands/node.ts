@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { typeScriptLoaderNodeArguments } from '../inherit-loader.ts';
 import type { CliCommandHandler } from '../invocation.ts';
-import { typeScriptLoaderNodeArguments } from '../up/driver/launch.ts';
 
 export const runNodeCommand: CliCommandHandler = async ({ args, environment }) => {
   const child = spawn(process.execPath, [...typeScriptLoaderNodeArguments, ...args], {

@@ -8,7 +8,7 @@ import { threadId } from 'node:worker_threads';
 // cache. A cache that cannot be read or written, as in a container with a read-only disk, only costs time.
 
 /** Increase this whenever the format of a cache entry changes. */
-const formatVersion = 6;
+const formatVersion = 7;
 
 const packageFolder = fileURLToPath(new URL('../../..', import.meta.url));
 

@@ -1,3 +1,5 @@
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { createTestProject } from './testing/index.ts';
 
@@ -53,4 +55,45 @@ it('keeps running what only an ES module could, and lets one import the rest', (
       import('./service').then((again) => console.log(service, modern, late, again.default));`,
   });
   expect(run()).toBe('called modern late called');
+});
+
+it.each([
+  ["import './plain.js'; import './typed';", 'json old\nts new index json old ts'],
+  ["import './typed'; import './plain.js';", 'ts new index json old ts\njson old'],
+])('completes a path with TypeScript first, except in JavaScript: %s', (main, printed) => {
+  const { run } = commonJsProject({
+    'limits.json': { from: 'json' },
+    'limits.ts': "export const from = 'ts';",
+    'rates.js': "exports.from = 'old';",
+    'rates.ts': "export const from = 'new';",
+    'parts/index.js': "exports.from = 'old';",
+    'parts/index.ts': "export const from = 'index';",
+    'plain.js': "console.log(require('./limits').from, require('./rates').from);",
+    'typed.ts': `import * as a from './limits'; import * as b from './rates'; import * as c from './parts';
+      import * as d from './limits.json'; import * as e from './rates.js';
+      console.log(a.from, b.from, c.from, d.from, e.from, require.resolve('./rates').slice(-2));`,
+    'main.ts': main,
+  });
+  expect(run()).toBe(printed);
+});
+
+it('completes a path into a workspace package with TypeScript first', () => {
+  const { folder, run } = commonJsProject({
+    'mail/package.json': {},
+    'mail/rates.js': "exports.from = 'old';",
+    'mail/rates.ts': "export const from = 'new';",
+    'main.ts': "import './empty'; import { from } from 'mail/rates'; console.log(from);",
+  });
+  symlinkSync(join(folder, 'mail'), join(folder, 'node_modules/mail'));
+  expect(run()).toBe('new');
+});
+
+it.each(['', 'enum Compiled {}'])('imports the source of a WebAssembly file %s', (more) => {
+  const { run } = commonJsProject({
+    'empty.wasm': '\0asm\x01\0\0\0',
+    'source.ts': "export default 'default';",
+    'main.ts': `import source empty from './empty.wasm'; import source from './source'; ${more}
+      import.source('./empty.wasm').then((again) => console.log(empty, again === empty, source));`,
+  });
+  expect(run()).toMatch(/WebAssembly.Module.* true default$/);
 });

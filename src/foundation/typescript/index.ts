@@ -2,5 +2,6 @@ export { runsAsCommonJs } from './commonjs-project.ts';
 export { stripTypes } from './compile.ts';
 export { loadThroughModuleHooks, resolveThroughModuleHooks } from './hook-chain.ts';
 export { enableTypeScript } from './hooks.ts';
+export { requiredSourceFile } from './require.ts';
 export { isSourceFile, resolveSourceFile } from './resolve.ts';
-export { namesDeclaredBy } from './shape.ts';
+export { namesDeclaredBy, withoutSourcePhase } from './shape.ts';

@@ -16,7 +16,8 @@ const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
   '.cjs': ['.cts'],
 };
 
-const isPath = (specifier: string): boolean => /^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier);
+export const isPath = (specifier: string): boolean =>
+  /^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier);
 
 /** Whether a file has to be compiled before it runs. */
 export const isSourceFile = (file: string): boolean => /\.([cm]?ts|[jt]sx)$/.test(file);

@@ -6,7 +6,7 @@ export interface ModuleImportsAndExports {
   readonly hasModuleSyntax: boolean;
   /** Whether the code refers to `module` or `exports`, through which a CommonJS file exports values. */
   readonly usesCommonJsExports: boolean;
-  /** Whether it has `import.meta` or a top-level `await`. */
+  /** Whether it has `import.meta`, `import source` or a top-level `await`. */
   readonly needsEsModule: boolean;
   /** The specifiers of all its `import` and `export ... from` statements. */
   readonly specifiers: readonly string[];
@@ -71,7 +71,11 @@ const rangeOf = ({ start, end }: Acorn.Node): SourceRange => [start, end];
 
 /** Throws a `SyntaxError` unless `code` is JavaScript. `source` is the TypeScript that it came from. */
 export function parseImportsAndExports(code: string, source: string): ModuleImportsAndExports {
-  const { body, sourceType } = parse(code);
+  const { body, sourceType } = parse(withoutSourcePhase(code));
+  const isSourceImport = ({ type, start, end }: Acorn.Node): boolean => {
+    const text = type === 'ImportDeclaration' ? code.slice(start, end) : '';
+    return text !== withoutSourcePhase(text);
+  };
   const exportLists = body.flatMap((node) =>
     node.type === 'ExportNamedDeclaration' && !node.source ? node.specifiers : [],
   );
@@ -86,14 +90,16 @@ export function parseImportsAndExports(code: string, source: string): ModuleImpo
   };
   for (const node of body) collectNames(node, uses.values, uses);
 
-  const requests = body.flatMap((node) => requestOf(node, code, uses) ?? []);
+  const requests = body.flatMap((node) =>
+    isSourceImport(node) ? [] : (requestOf(node, code, uses) ?? []),
+  );
   const forwarded = requests.flatMap(({ bindings }) => bindings.flatMap(({ exportedAs }) => exportedAs));
   const declared = body.flatMap(namesDeclaredBy);
   const hasStatement = body.some(({ type }) => /^(Import|Export)/.test(type));
   return {
     hasModuleSyntax: hasStatement || (sourceType === 'module' && !isScript(code)),
     usesCommonJsExports: uses.values.has('module') || uses.values.has('exports'),
-    needsEsModule: body.some((node) => hasEsModuleExpression(node, true)),
+    needsEsModule: body.some((node) => isSourceImport(node) || hasEsModuleExpression(node, true)),
     specifiers: body.flatMap((node) => ('source' in node && node.source ? String(node.source.value) : [])),
     requests,
     exports: body.flatMap(exportedBy).filter((name) => !forwarded.includes(name)),
@@ -112,6 +118,16 @@ export function parseImportsAndExports(code: string, source: string): ModuleImpo
     ),
   };
 }
+
+const sourcePhase =
+  /(?<=\bimport\s+)source(?=\s+[\p{ID_Continue}$]+\s+from\b)|(?<=\bimport)\.source(?=\s*\()/gu;
+
+/**
+ * Puts blanks in place of the `source` in `import source name from` and `import.source()`, which Acorn cannot
+ * parse. The result is for parsing only.
+ */
+export const withoutSourcePhase = (code: string): string =>
+  code.replace(sourcePhase, (word) => ' '.repeat(word.length));
 
 function parseAs(sourceType: 'module' | 'commonjs', code: string): Acorn.Program {
   const acorn: typeof Acorn = createRequire(import.meta.url)('acorn');

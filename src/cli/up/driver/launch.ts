@@ -5,15 +5,10 @@ import {
   type LaunchSettings,
   type ProcessSpec,
 } from '../../../operations/topology/index.ts';
+import { typeScriptLoaderNodeArguments } from '../../inherit-loader.ts';
 
 /** preload.mjs is not compiled, so it is in `src` in the published package too. */
 const preload = new URL('../../../../src/cli/preload.mjs', import.meta.url).href;
-
-/** Node's arguments that let a user's own program import TypeScript. */
-export const typeScriptLoaderNodeArguments = [
-  '--import',
-  new URL('../../../entries/register/index.ts', import.meta.url).href,
-];
 
 /** The additions that options of `up` make to the way a process is launched. */
 export interface ExtraLaunchOptions {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Position, parse } from 'acorn';
-import { stripTypes } from '../../../foundation/typescript/index.ts';
+import { stripTypes, withoutSourcePhase } from '../../../foundation/typescript/index.ts';
 import { describeImportFailure } from '../../../operations/topology/index.ts';
 import { displayPath } from '../../workspace.ts';
 
@@ -31,7 +31,7 @@ function syntaxErrorIn(file: string): (Position & { readonly message: string }) 
 
   try {
     const text = readFileSync(file, 'utf8');
-    const code = file.endsWith('ts') ? stripTypes(text) : text;
+    const code = withoutSourcePhase(file.endsWith('ts') ? stripTypes(text) : text);
     parse(code, { ecmaVersion: 'latest', sourceType: 'module', allowReturnOutsideFunction: true });
     return undefined;
   } catch (error) {

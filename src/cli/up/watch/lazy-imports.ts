@@ -1,7 +1,7 @@
 import { globSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { type AnyNode, parse } from 'acorn';
-import { resolveSourceFile } from '../../../foundation/typescript/index.ts';
+import { resolveSourceFile, withoutSourcePhase } from '../../../foundation/typescript/index.ts';
 
 export const isModuleFile = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
 
@@ -11,7 +11,7 @@ export const isModuleFile = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(fi
  * A relative path with a computed part stands for every file that it can match.
  */
 export function lazilyLoadedFiles(code: string, file: string): string[] {
-  const specifiers = [...nodesOf(parseOrUndefined(code))].flatMap((node) => {
+  const specifiers = [...nodesOf(parseOrUndefined(withoutSourcePhase(code)))].flatMap((node) => {
     if (node.type === 'ImportExpression') return patternOf(node.source);
     if (node.type === 'NewExpression') return startedModuleOf(node.arguments[0]);
     if (node.type !== 'CallExpression' || node.callee.type !== 'Identifier') return [];

@@ -5,6 +5,7 @@ import {
   enableTypeScript,
   isSourceFile,
   loadThroughModuleHooks,
+  requiredSourceFile,
   resolveSourceFile,
   resolveThroughModuleHooks,
   runsAsCommonJs,
@@ -34,10 +35,13 @@ export function resolveRequire(
   parent: RequireParentModule | undefined,
   options?: object,
 ): ModuleId {
+  const from = parent?.filename ?? '';
+  const source = options === undefined ? requiredSourceFile(specifier, from) : undefined;
+  if (source !== undefined) return source;
+
   try {
     return Reflect.get(NodeModule, '_resolveFilename')(specifier, parent, false, options);
   } catch (error) {
-    const from = parent?.filename ?? '';
     const isImportOnly = (error as { code?: string }).code === 'ERR_PACKAGE_PATH_NOT_EXPORTED';
     if (isImportOnly && runsAsCommonJs(from)) return resolveImport(specifier, from);
 
