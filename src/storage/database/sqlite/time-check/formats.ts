@@ -12,9 +12,10 @@ export type StoredFormat = 'iso' | 'sqlite' | 'date' | 'number';
 
 /**
  * - `midnight`: the literal `'2030-01-02 00:00:00'`, which bounds a timestamp as its plain date does.
+ * - `prefix`: the start of an ISO time as a literal, such as `'2030-01-02T03:04'`, which bounds one too.
  * - `other`: any other text with a time of day.
  */
-export type TimeFormat = StoredFormat | 'midnight' | 'other';
+export type TimeFormat = StoredFormat | 'midnight' | 'prefix' | 'other';
 
 /** A smaller number is a year, or stands for "never". */
 export const yearMax = 9999;
@@ -41,11 +42,12 @@ const midnight = /^\d{4}-\d\d-\d\d 00:00(:00)?$/;
 const startOfIsoTime = /^\d{4}-\d\d-\d\dT[\d:.]*$/;
 const startsWithYear = /^\d{4}-/;
 
-/** Returns undefined also for a literal that sorts correctly among ISO times, whatever its format. */
+/** Returns undefined also for an open bound, which sorts correctly whatever its format. */
 export function formatOfLiteral(value: string | number): TimeFormat | undefined {
   if (typeof value === 'number') return formatOfParameter(value);
 
-  if (isOpenBound(value) || startOfIsoTime.test(value)) return undefined;
+  if (isOpenBound(value)) return undefined;
+  if (startOfIsoTime.test(value)) return 'prefix';
   if (midnight.test(value)) return 'midnight';
   return startsWithYear.test(value) ? formatOfParameter(value) : undefined;
 }

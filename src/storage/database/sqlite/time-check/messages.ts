@@ -7,6 +7,7 @@ const contentsByFormat: Readonly<Record<TimeFormat, string>> = {
   iso: 'ISO times',
   sqlite: "times in SQLite's own format",
   midnight: 'times',
+  prefix: 'times',
   other: 'times',
   date: 'plain dates',
   number: 'numbers',

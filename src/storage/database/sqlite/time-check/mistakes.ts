@@ -1,6 +1,6 @@
 /** The rule: a time is never used as a number, or compared with another format. What is unknown passes. */
 import type { StoredFormat, TimeFormat } from './formats.ts';
-import { isGiven, type Operand } from './operands.ts';
+import { isGiven, type Operand, type PossibleValues } from './operands.ts';
 import type { StoredColumn } from './stored-columns.ts';
 import type { NumericOperation, ValueUse } from './uses.ts';
 
@@ -19,8 +19,8 @@ export type FindFormat = (
 const clashingFormats: Readonly<Record<StoredFormat, readonly TimeFormat[]>> = {
   iso: ['sqlite', 'other', 'number'],
   sqlite: ['iso', 'other', 'number'],
-  date: ['iso', 'sqlite', 'midnight', 'other', 'number'],
-  number: ['iso', 'sqlite', 'midnight', 'date'],
+  date: ['iso', 'sqlite', 'midnight', 'prefix', 'other', 'number'],
+  number: ['iso', 'sqlite', 'midnight', 'prefix', 'date'],
 };
 
 /** Whether a stored or computed value of `format` compares wrongly with `other`. */
@@ -84,11 +84,28 @@ function mistakeAmong(
   return undefined;
 }
 
-/** In one expression with a timestamp, as in `coalesce(closed, day)`, a date stands for its midnight. */
-function withDatesAsTimestamps(operands: readonly Operand[]): readonly Operand[] {
+/**
+ * An expression with a timestamp is one, as in `coalesce(closed, day)` or `coalesce(closed, ?)`. A date then
+ * stands for its midnight, and a given time is not cut down to a date. The timestamp is judged for both.
+ */
+function asOneTimestamp(operands: readonly Operand[]): readonly Operand[] {
   const hasTimestamp =
     operands.length > 1 && operands.some((each) => each.format === 'iso' && !isGiven(each));
-  return hasTimestamp ? operands.filter(({ format }) => format !== 'date') : operands;
+  if (!hasTimestamp) return operands;
+
+  return operands.filter((each) => each.format !== 'date' && !(each.format === 'iso' && isGiven(each)));
+}
+
+/** A literal midnight or prefix may bound an ISO time, but never equals one. */
+function withBoundsJudged(operands: readonly Operand[], isEquality: boolean): readonly Operand[] {
+  const hasBound =
+    isEquality && operands.some(({ format }) => format === 'prefix' || format === 'midnight');
+  if (!hasBound) return operands;
+
+  return operands.map((operand) => {
+    if (operand.format === 'prefix') return { ...operand, format: 'other' };
+    return operand.format === 'midnight' ? { ...operand, format: 'sqlite' } : operand;
+  });
 }
 
 function timeFormatOf({ format, column }: Operand, find: FindFormat): TimeFormat | undefined {
@@ -105,10 +122,13 @@ function mistakeIn(
   find: FindFormat,
 ): TimeMistake | undefined {
   if (use.kind === 'comparison') {
-    const right = withDatesAsTimestamps(use.right.resolve(parameters));
+    const operandsOf = (values: PossibleValues): readonly Operand[] =>
+      asOneTimestamp(withBoundsJudged(values.resolve(parameters), use.isEquality));
+
+    const right = operandsOf(use.right);
     if (right.length === 0) return undefined;
 
-    const left = withDatesAsTimestamps(use.left.resolve(parameters));
+    const left = operandsOf(use.left);
     const hasOnePair = left.length === 1 && right.length === 1;
     return mistakeAmong(left, right, find) ?? (hasOnePair ? undefined : mistakeAmong(right, left, find));
   }

@@ -11,6 +11,9 @@ export const seeks: ReadonlySet<string> = setOf(
   'SeekGE SeekGT SeekLE SeekLT IdxGE IdxGT IdxLE IdxLT Found NotFound',
 );
 
+/** The comparisons and seeks that ask only whether values are equal. */
+export const equalities: ReadonlySet<string> = setOf('Eq Ne Found NotFound');
+
 /** These compute with the registers P1 and P2. */
 export const arithmetic: ReadonlySet<string> = setOf('Add Subtract Multiply Divide Remainder');
 

@@ -1,4 +1,4 @@
-import { arithmetic, calledFunctionOf, comparisons, isNumericCast, seeks } from './opcodes.ts';
+import { arithmetic, calledFunctionOf, comparisons, equalities, isNumericCast, seeks } from './opcodes.ts';
 import type { PossibleValues } from './operands.ts';
 import type { Instruction, Program } from './program.ts';
 import { type TracerContext, ValueTracer } from './tracer.ts';
@@ -7,7 +7,12 @@ export type NumericOperation = 'arithmetic' | 'cast';
 
 /** A point at which a program compares two values, or takes one as a number. */
 export type ValueUse =
-  | { readonly kind: 'comparison'; readonly left: PossibleValues; readonly right: PossibleValues }
+  | {
+      readonly kind: 'comparison';
+      readonly left: PossibleValues;
+      readonly right: PossibleValues;
+      readonly isEquality: boolean;
+    }
   | { readonly kind: NumericOperation; readonly values: PossibleValues };
 
 const numericFunctions: ReadonlySet<string | undefined> = new Set(
@@ -33,7 +38,7 @@ export function valueUsesIn(program: Program, context: TracerContext): ValueUse[
   if (instructions.length === 0) return [];
 
   const tracer = new ValueTracer(program, context);
-  return merged(instructions.flatMap((each) => usesOf(each, tracer)).filter(mayInvolveTime));
+  return merged(instructions.flatMap((each) => usesOf(each, program, tracer)).filter(mayInvolveTime));
 }
 
 /** DISTINCT looks for a row before it inserts it. The statement has no such comparison. */
@@ -48,18 +53,23 @@ function repeatsSeek({ opcode, address, p1, p3, p4 }: Instruction, program: Prog
   );
 }
 
-function usesOf(instruction: Instruction, tracer: ValueTracer): ValueUse[] {
+function usesOf(instruction: Instruction, program: Program, tracer: ValueTracer): ValueUse[] {
   const { address, opcode, p1, p2, p3, p4 } = instruction;
   const valuesIn = (register: number): PossibleValues => tracer.valuesInRegister(register, address);
 
-  if (comparisons.has(opcode)) return [{ kind: 'comparison', left: valuesIn(p3), right: valuesIn(p1) }];
+  const next = program[address + 1];
+  const isEquality = equalities.has(opcode) || (next !== undefined && repeatsSeek(next, program));
+
+  if (comparisons.has(opcode))
+    return [{ kind: 'comparison', left: valuesIn(p3), right: valuesIn(p1), isEquality }];
   if (isScalarMinOrMax(instruction))
-    return [{ kind: 'comparison', left: valuesIn(p2), right: valuesIn(p2 + 1) }];
+    return [{ kind: 'comparison', left: valuesIn(p2), right: valuesIn(p2 + 1), isEquality }];
   if (seeks.has(opcode)) {
     return Array.from({ length: Number(p4) }, (_, field) => ({
       kind: 'comparison',
       left: tracer.valuesInCursor(p1, address, field),
       right: valuesIn(p3 + field),
+      isEquality,
     }));
   }
 
