@@ -52,6 +52,15 @@ describe.each(Object.entries(calls))('%s', (_, call) => {
   it.each([
     ['an amount', Cents, 5, 500],
     ['an amount that a catch would replace', z.number().max(99).pipe(Cents).catch(0), 5, 500],
+    [
+      'a capped amount',
+      z
+        .number()
+        .min(2)
+        .transform((euros) => Math.min(euros * 100, 900)),
+      5,
+      500,
+    ],
     ['a text that grows', z.string().transform((text) => `#${text}`), 'a', '#a'],
   ])('is refused if an input has transformed %s already', async (_name, field, sent, stored) => {
     expect(await arrivalOf(call, field, sent, stored)).toBe('internal');
@@ -60,6 +69,17 @@ describe.each(Object.entries(calls))('%s', (_, call) => {
   it.each([
     ['a normalized text', z.string().transform((text) => text.toLowerCase()), 'A', 'Bob', 'bob'],
     ['a rounded number', z.number().transform((value) => Math.round(value)), 1.2, 2.6, 3],
+    [
+      'a number in steps',
+      z
+        .number()
+        .min(1)
+        .transform((value) => Math.round(value / 5) * 5),
+      6,
+      12,
+      10,
+    ],
+    ['a limited number', z.number().transform((value) => Math.min(value, 10)), 6, 12, 10],
     ['a sorted list', z.array(z.int()).transform((list) => list.toSorted()), [2, 1], [4, 3], [3, 4]],
     ['another kind of value', z.string().transform(Number), '1', '7', 7],
     ['a new id', z.string().transform(() => randomUUID()), 'a', 'b', expect.any(String)],
@@ -77,8 +97,8 @@ describe.each(Object.entries(calls))('%s', (_, call) => {
 });
 
 it('refuses an amount that the transform would cap, if the request shows that it multiplies', async () => {
-  const Capped = z.number().transform((euros) => Math.min(euros * 100, 900));
-  expect(await arrivalOf(calls['the output of the same operation'], Capped, 5, 500)).toBe('internal');
+  const Capped = z.array(z.number()).transform((list) => list.map((euros) => Math.min(euros * 100, 900)));
+  expect(await arrivalOf(calls['the output of the same operation'], Capped, [5], [500])).toBe('internal');
 });
 
 it('transforms an output whose transform no input has, and passes on a recognized input', async () => {
