@@ -142,10 +142,12 @@ it('a start with nothing to migrate writes nothing, and reads the catalog once',
     for (const owner of owners) await db.migrate(owner, [`CREATE TABLE ${owner} (n BIGINT)`]);
   };
   await start();
-  const query = vi.spyOn(SqliteConnection.prototype, 'query');
-  onTestFinished(() => query.mockRestore());
+  const spies = ['query', 'queryInOwnTransaction'].map((name) =>
+    vi.spyOn(SqliteConnection.prototype, name),
+  );
+  for (const spy of spies) onTestFinished(() => spy.mockRestore());
   await start();
-  const texts = query.mock.calls.map(([statement]) => statement.sql);
+  const texts = spies.flatMap((spy) => spy.mock.calls.map(([statement]) => statement.sql));
   expect(texts.filter((text) => !/^select/i.test(text))).toEqual([]);
   expect(texts.filter((text) => text.includes('pragma_table_info'))).toHaveLength(1);
 });

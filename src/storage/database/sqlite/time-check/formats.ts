@@ -13,9 +13,10 @@ export type StoredFormat = 'iso' | 'sqlite' | 'date' | 'number';
 /**
  * - `midnight`: the literal `'2030-01-02 00:00:00'`, which bounds a timestamp as its plain date does.
  * - `prefix`: the start of an ISO time as a literal, such as `'2030-01-02T03:04'`, which bounds one too.
+ * - `day`: a given plain date that a value is to equal.
  * - `other`: any other text with a time of day.
  */
-export type TimeFormat = StoredFormat | 'midnight' | 'prefix' | 'other';
+export type TimeFormat = StoredFormat | 'midnight' | 'prefix' | 'day' | 'other';
 
 /** A smaller number is a year, or stands for "never". */
 export const yearMax = 9999;

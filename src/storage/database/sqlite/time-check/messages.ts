@@ -10,6 +10,7 @@ const contentsByFormat: Readonly<Record<TimeFormat, string>> = {
   prefix: 'times',
   other: 'times',
   date: 'plain dates',
+  day: 'plain dates',
   number: 'numbers',
 };
 
@@ -51,6 +52,9 @@ function arithmeticRemedyOf(time: Operand): string {
 function comparisonRemedyOf(subject: Operand, other: Operand): string {
   if (subject.format === 'date')
     return `Compare it with ${plainDay}, as in ${sqlOf(subject)} >= ?, ${onBoth}.`;
+
+  if (other.format === 'day' && subject.format !== 'number')
+    return `For the whole day, write date(${sqlOf(subject)}) = ?, ${onBoth}. For its midnight, pass a Date.`;
 
   const isNumberColumn = subject.format === 'number' && subject.origin === 'column';
   if (isNumberColumn && isGiven(other)) return `Pass a number, as in ${sqlOf(subject)} < ?, ${onBoth}.`;

@@ -2,7 +2,7 @@
 import type { StoredFormat, TimeFormat } from './formats.ts';
 import { isGiven, type Operand, type PossibleValues } from './operands.ts';
 import type { StoredColumn } from './stored-columns.ts';
-import type { NumericOperation, ValueUse } from './uses.ts';
+import type { NumericOperation, Split, ValueUse } from './uses.ts';
 
 /** The format of an ordinary column in a mistake is the one that a scan has found. */
 export type TimeMistake =
@@ -17,10 +17,10 @@ export type FindFormat = (
 ) => StoredFormat | undefined;
 
 const clashingFormats: Readonly<Record<StoredFormat, readonly TimeFormat[]>> = {
-  iso: ['sqlite', 'other', 'number'],
-  sqlite: ['iso', 'other', 'number'],
+  iso: ['sqlite', 'day', 'other', 'number'],
+  sqlite: ['iso', 'day', 'other', 'number'],
   date: ['iso', 'sqlite', 'midnight', 'prefix', 'other', 'number'],
-  number: ['iso', 'sqlite', 'midnight', 'prefix', 'date'],
+  number: ['iso', 'sqlite', 'midnight', 'prefix', 'date', 'day'],
 };
 
 /** Whether a stored or computed value of `format` compares wrongly with `other`. */
@@ -96,16 +96,18 @@ function asOneTimestamp(operands: readonly Operand[]): readonly Operand[] {
   return operands.filter((each) => each.format !== 'date' && !(each.format === 'iso' && isGiven(each)));
 }
 
-/** A literal midnight or prefix may bound an ISO time, but never equals one. */
-function withBoundsJudged(operands: readonly Operand[], isEquality: boolean): readonly Operand[] {
-  const hasBound =
-    isEquality && operands.some(({ format }) => format === 'prefix' || format === 'midnight');
-  if (!hasBound) return operands;
+/**
+ * A given date, midnight or prefix sorts just before its instant. So it never equals a timestamp, and a prefix
+ * bounds one only if the comparison divides there too, and not at `wrongSplit`.
+ */
+function withBoundJudged(operand: Operand, split: Split, wrongSplit: Split): Operand {
+  const { format } = operand;
+  if (format === 'prefix' && (split === 'around' || split === wrongSplit))
+    return { ...operand, format: 'other' };
+  if (split !== 'around') return operand;
 
-  return operands.map((operand) => {
-    if (operand.format === 'prefix') return { ...operand, format: 'other' };
-    return operand.format === 'midnight' ? { ...operand, format: 'sqlite' } : operand;
-  });
+  if (format === 'midnight') return { ...operand, format: 'sqlite' };
+  return format === 'date' && isGiven(operand) ? { ...operand, format: 'day' } : operand;
 }
 
 function timeFormatOf({ format, column }: Operand, find: FindFormat): TimeFormat | undefined {
@@ -122,13 +124,15 @@ function mistakeIn(
   find: FindFormat,
 ): TimeMistake | undefined {
   if (use.kind === 'comparison') {
-    const operandsOf = (values: PossibleValues): readonly Operand[] =>
-      asOneTimestamp(withBoundsJudged(values.resolve(parameters), use.isEquality));
+    const operandsOf = (values: PossibleValues, wrongSplit: Split): readonly Operand[] =>
+      asOneTimestamp(
+        values.resolve(parameters).map((each) => withBoundJudged(each, use.split, wrongSplit)),
+      );
 
-    const right = operandsOf(use.right);
+    const right = operandsOf(use.right, 'after');
     if (right.length === 0) return undefined;
 
-    const left = operandsOf(use.left);
+    const left = operandsOf(use.left, 'before');
     const hasOnePair = left.length === 1 && right.length === 1;
     return mistakeAmong(left, right, find) ?? (hasOnePair ? undefined : mistakeAmong(right, left, find));
   }

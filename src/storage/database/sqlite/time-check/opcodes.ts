@@ -14,6 +14,9 @@ export const seeks: ReadonlySet<string> = setOf(
 /** The comparisons and seeks that ask only whether values are equal. */
 export const equalities: ReadonlySet<string> = setOf('Eq Ne Found NotFound');
 
+/** Those that treat an equal first operand like a smaller one. The others treat it like a greater one. */
+export const splitsAfter: ReadonlySet<string> = setOf('Le Gt SeekLE SeekGT IdxLE IdxGT');
+
 /** These compute with the registers P1 and P2. */
 export const arithmetic: ReadonlySet<string> = setOf('Add Subtract Multiply Divide Remainder');
 

@@ -76,6 +76,12 @@ export class ValueTracer {
     return (open && this.#storedFieldsOf(open)) ?? [];
   }
 
+  /** EXPLAIN describes an index's key as in `k(2,-B,B)`, with a minus for each descending field. */
+  isDescending(cursor: number, address: number, field: number): boolean {
+    const [open] = this.#writers.of(slotOfCursor(cursor), address);
+    return open?.p4?.split(',')[field + 1]?.startsWith('-') === true;
+  }
+
   #storedFieldsOf({ opcode, p2, p3, p4, p5 }: Instruction): RecordFields | undefined {
     const { columns } = this.#context;
     if (opcode === 'VOpen')

@@ -1,9 +1,23 @@
-import { arithmetic, calledFunctionOf, comparisons, equalities, isNumericCast, seeks } from './opcodes.ts';
+import {
+  arithmetic,
+  calledFunctionOf,
+  comparisons,
+  equalities,
+  isNumericCast,
+  seeks,
+  splitsAfter,
+} from './opcodes.ts';
 import type { PossibleValues } from './operands.ts';
 import type { Instruction, Program } from './program.ts';
 import { type TracerContext, ValueTracer } from './tracer.ts';
 
 export type NumericOperation = 'arithmetic' | 'cast';
+
+/**
+ * Where a comparison divides the values of its left side: just `before` its right side, as `<` and `>=` do,
+ * just `after` it, as `<=` and `>` do, or `around` it, as an equality does. MIN and MAX divide `nowhere`.
+ */
+export type Split = 'before' | 'after' | 'around' | 'nowhere';
 
 /** A point at which a program compares two values, or takes one as a number. */
 export type ValueUse =
@@ -11,7 +25,7 @@ export type ValueUse =
       readonly kind: 'comparison';
       readonly left: PossibleValues;
       readonly right: PossibleValues;
-      readonly isEquality: boolean;
+      readonly split: Split;
     }
   | { readonly kind: NumericOperation; readonly values: PossibleValues };
 
@@ -57,25 +71,30 @@ function usesOf(instruction: Instruction, program: Program, tracer: ValueTracer)
   const { address, opcode, p1, p2, p3, p4 } = instruction;
   const valuesIn = (register: number): PossibleValues => tracer.valuesInRegister(register, address);
 
-  const next = program[address + 1];
-  const isEquality = equalities.has(opcode) || (next !== undefined && repeatsSeek(next, program));
-
   if (comparisons.has(opcode))
-    return [{ kind: 'comparison', left: valuesIn(p3), right: valuesIn(p1), isEquality }];
+    return [{ kind: 'comparison', left: valuesIn(p3), right: valuesIn(p1), split: splitOf(opcode) }];
   if (isScalarMinOrMax(instruction))
-    return [{ kind: 'comparison', left: valuesIn(p2), right: valuesIn(p2 + 1), isEquality }];
+    return [{ kind: 'comparison', left: valuesIn(p2), right: valuesIn(p2 + 1), split: 'nowhere' }];
   if (seeks.has(opcode)) {
+    const next = program[address + 1];
+    const rangeField = next !== undefined && repeatsSeek(next, program) ? undefined : Number(p4) - 1;
+
     return Array.from({ length: Number(p4) }, (_, field) => ({
       kind: 'comparison',
       left: tracer.valuesInCursor(p1, address, field),
       right: valuesIn(p3 + field),
-      isEquality,
+      split: field === rangeField ? splitOf(opcode, tracer.isDescending(p1, address, field)) : 'around',
     }));
   }
 
   if (isNumericCast(instruction)) return [{ kind: 'cast', values: valuesIn(p1) }];
   const registers = arithmetic.has(opcode) ? [p2, p1] : [p2];
   return registers.map((register) => ({ kind: 'arithmetic', values: valuesIn(register) }));
+}
+
+function splitOf(opcode: string, isDescending = false): Split {
+  if (equalities.has(opcode)) return 'around';
+  return splitsAfter.has(opcode) === isDescending ? 'before' : 'after';
 }
 
 function mayInvolveTime(use: ValueUse): boolean {
@@ -86,17 +105,17 @@ function mayInvolveTime(use: ValueUse): boolean {
 
 /** Merges the comparisons of one column with parameters, so that a long condition is judged quickly. */
 function merged(uses: readonly ValueUse[]): ValueUse[] {
-  const parametersByColumn = new Map<object, PossibleValues>();
+  const parametersByColumn = new Map<object, Map<Split, PossibleValues>>();
 
   return uses.filter((use) => {
     if (use.kind !== 'comparison') return true;
 
-    const { left, right } = use;
+    const { left, right, split } = use;
     const isOneOperand = left.operands.length === 1 && left.parameters.length === 0;
     const column = isOneOperand ? left.operands[0]?.column : undefined;
     if (column === undefined || right.operands.length > 0) return true;
 
-    const first = parametersByColumn.getOrInsert(column, right);
+    const first = parametersByColumn.getOrInsertComputed(column, () => new Map()).getOrInsert(split, right);
     if (first === right) return true;
 
     for (const index of right.parameters) first.parameters.push(index);
