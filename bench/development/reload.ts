@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { freePort } from 'holdfast/service/testing';
+import { median } from '../measure/rounds.ts';
 import { ProjectProgram } from './program.ts';
 import { editFile, holdfastBin, instancesPerService, writeConfig } from './project.ts';
 
@@ -15,6 +16,7 @@ export type Reloads = Record<'service' | 'contract', ReloadTimes>;
 /** A developer's pause between edits, in which the work that follows a start or a reload ends. */
 const pauseMs = 3_000;
 const orderEveryMs = 200;
+export const editsPerRound = 3;
 
 /** Starts `holdfast up --watch`, and edits one service and then the contracts of all. */
 export async function measureReloads(project: string, serviceCount: number): Promise<Reloads> {
@@ -54,6 +56,48 @@ export async function measureFloorReloads(project: string): Promise<Reloads> {
     return { oldCodeGoneMs: ms, allRestartedMs: ms };
   };
   return { service: await reload('floor/main.ts'), contract: await reload('floor/contracts.ts') };
+}
+
+/** Resolves to the median time from the save of a contract to the first response of the new code. */
+export async function measureServeReloadMs(project: string, serviceCount: number): Promise<number> {
+  const port = await freePort();
+  const config = writeConfig(project, serviceCount, port);
+  await using serve = new ProjectProgram(
+    project,
+    [holdfastBin, '--config', config, 'serve', '--watch'],
+    port,
+  );
+  await serve.msUntil(/Watching for changes/);
+
+  return medianMsOfEdits(async () => {
+    editFile(project, 'app/contracts.ts');
+    await serve.msUntil(/listening/);
+    await serve.request('/mail/ada@example.com');
+  });
+}
+
+/** The same for `node --watch`. */
+export async function measureFloorReloadMs(project: string): Promise<number> {
+  const port = await freePort();
+  await using server = new ProjectProgram(project, ['--watch', 'floor/main.ts'], port, { PORT: `${port}` });
+  await server.msUntil(/listening/);
+
+  return medianMsOfEdits(async () => {
+    editFile(project, 'floor/contracts.ts');
+    await server.msUntil(/listening/);
+    await server.request('/mail/ada@example.com');
+  });
+}
+
+async function medianMsOfEdits(editAndRequest: () => Promise<void>): Promise<number> {
+  const times: number[] = [];
+  for (let edit = 0; edit < editsPerRound; edit++) {
+    await setTimeout(pauseMs);
+    const startMs = performance.now();
+    await editAndRequest();
+    times.push(performance.now() - startMs);
+  }
+  return median(times);
 }
 
 /** Uses all three services of the template. */

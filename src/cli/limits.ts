@@ -22,10 +22,15 @@ export const limits = {
   inspectLeadMs: 40,
   /** An inspected process that stays paused for this long during a shutdown is killed. */
   inspectStopMs: 2_000,
-  /** File changes this close together are one change for `up --watch`. */
+  /** File changes this close together are one change for `--watch`. */
   watchDebounceMs: 100,
   /** How many services `up --watch` restarts at once. With more, a start could exceed `readyWaitMaxMs`. */
   watchRestartsPerCore: 3,
+  /** How long work in flight may delay a reload by `serve --watch`. */
+  reloadDrainMaxMs: 2_000,
+  /** How long a connection waits for `serve --watch` to have running code, and the backlog of its port. */
+  reloadWaitMaxMs: 60_000,
+  reloadBacklog: 4_096,
   /** How long `up` may take to check a process's files before it restarts the process. */
   sourceCheckMaxMs: 30_000,
   /** How long a process may drain before it is killed, unless it reports a longer wait for requests. */

@@ -12,6 +12,8 @@ export interface NotificationRelay {
 export interface Colocation {
   /** Whether the service listens on a TCP port. It accepts in-process connections either way. */
   readonly hasPort: boolean;
+  /** The parent process listens on the port, and its connections are given to `acceptLocal`. */
+  readonly isPortHeldByParent?: boolean | undefined;
   readonly connections: ProcessConnections;
   readonly notificationRelay?: NotificationRelay | undefined;
   /** Set for the one service whose `/ready` and `/metrics` report on the whole process. */

@@ -45,7 +45,7 @@ export type { ServiceLimits } from './limits.ts';
 export { serviceLogger } from './logger.ts';
 export type { Addresses } from './outbound/calls.ts';
 export { internalPrefix, isAlwaysAnswered } from './paths.ts';
-export { httpBaseUrlOf, reachableHostOf } from './port/open-port.ts';
+export { httpBaseUrlOf, listenOnPort, reachableHostOf } from './port/open-port.ts';
 export { writeBatched } from './requests/batching.ts';
 export {
   addEndpoints,

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { startServeProcess } from '../serve/testing/app.ts';
 import { TestFolder } from '../testing/harness.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -80,6 +81,8 @@ it.each(guides)('the example of the guide %s runs as written', async (guide) => 
     if (command === 'npx holdfast up') {
       await folder.up(['--config', 'free.mjs']);
       gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
+    } else if (command === 'npx holdfast serve --watch') {
+      gateway = (await startServeProcess(folder, { PORT: '0' }, ['--watch'])).url;
     } else if (output === undefined) token = await run();
     else await expect.poll(run).toMatch(patternOf(output));
   }

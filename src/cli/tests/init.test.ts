@@ -25,6 +25,7 @@ it('init writes nothing when one of its files already exists', async () => {
 it('init writes a shop with a README and two dependencies', async () => {
   expect((await folder.run('init')).code).toBe(0);
   expect(read('README.md')).toContain('npm start');
+  expect(JSON.parse(read('package.json')).scripts.dev).toBe('holdfast serve --watch');
   expect(Object.keys(JSON.parse(read('package.json')).dependencies)).toEqual(['holdfast', 'zod']);
   expect(JSON.parse(read('package.json')).scripts.test).toContain('simulate --explore --seeds 0 --budget');
 });

@@ -9,17 +9,23 @@ export const postgresRequestExtras: ExtraLaunchOptions = {
   variables: { HOLDFAST_PRIVATE_POSTGRES: 'ask' },
 };
 
+/** `onlyService` is given if the process runs one service. Otherwise each request names its own. */
 export function answerPostgresRequests(
   child: ChildProcess,
-  service: string,
   postgres: DevelopmentPostgres,
+  onlyService?: string,
 ): void {
-  child.on('message', async (message: { readonly type?: unknown } | null) => {
+  child.on('message', async (message: { readonly type?: unknown; readonly service: string } | null) => {
     if (message?.type !== 'postgres') return;
 
-    const reply = await postgres.variablesOf(service).then(
-      (variables): PrivatePostgresReply => ({ type: 'postgres', variables }),
-      (error: unknown): PrivatePostgresReply => ({ type: 'postgres', error: describeError(error) }),
+    const { service } = message;
+    const reply = await postgres.variablesOf(onlyService ?? service).then(
+      (variables): PrivatePostgresReply => ({ type: 'postgres', service, variables }),
+      (error: unknown): PrivatePostgresReply => ({
+        type: 'postgres',
+        service,
+        error: describeError(error),
+      }),
     );
     // The callback ignores the error of a process that has ended meanwhile.
     child.send(reply, () => {});

@@ -1,5 +1,6 @@
 export { runsAsCommonJs } from './commonjs-project.ts';
 export { stripTypes } from './compile.ts';
+export { isHoldfastModule } from './copies.ts';
 export { loadThroughModuleHooks, resolveThroughModuleHooks } from './hook-chain.ts';
 export { enableTypeScript } from './hooks.ts';
 export { requiredSourceFile } from './require.ts';

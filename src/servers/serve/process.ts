@@ -49,7 +49,11 @@ export interface MultiServiceProcessOptions extends Pick<StartOptions, 'onBug'> 
    */
   readonly only?: readonly string[] | undefined;
   /** Where the gateway listens. Without it, the process opens no port. */
-  readonly address?: { readonly host: string; readonly port: number } | undefined;
+  readonly address?:
+    | { readonly host: string; readonly port: number; readonly isHeldByParent?: boolean }
+    | undefined;
+  /** Is awaited when the services' modules have loaded, before any service starts. */
+  readonly afterLoad?: (() => Promise<void>) | undefined;
   /** Services that are imported already, by name. */
   readonly definitions?: ReadonlyMap<string, ServiceDefinition> | undefined;
   /** For tests: each service also opens a port, and gets these variables in place of its database. */
@@ -154,6 +158,7 @@ export class MultiServiceProcess {
     if (databaseFor === undefined) refuseAbandonedSystemData(topology, local, this.#settings);
 
     const loaded = await this.#loadServices();
+    await this.#options.afterLoad?.();
 
     // The services start concurrently, because one service may call another during its startup.
     const outcomes = await Promise.allSettled(loaded.map((each) => this.#startService(...each)));
@@ -261,7 +266,7 @@ export class MultiServiceProcess {
     this.#front = await startColocated(
       { ...definition, announce: false },
       { host, env: variables, onBug, discovery: directory.discoveryFor('gateway'), isAuxiliary: !hasPort },
-      { hasPort, connections: this.#connections, front },
+      { hasPort, isPortHeldByParent: address?.isHeldByParent, connections: this.#connections, front },
     );
     for (const { drainDeadline } of this.#services) this.#front.drainDeadline.allowFor(drainDeadline);
     if (this.#plan.hasRoutes) directory.add(this.#front);

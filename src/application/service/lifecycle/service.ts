@@ -217,7 +217,7 @@ export class ServiceRuntime implements ColocatedService {
 
   /** Detects a port in use before the service opens its storage and contacts its peers. */
   async #checkPort(): Promise<void> {
-    const port = this.#requestedPort;
+    const port = this.#options.colocation?.isPortHeldByParent ? 0 : this.#requestedPort;
     if (port !== 0 && this.#options.sharesPort !== 'further')
       await checkPortIsFree(this.host, port, this.#limits.portCheckMs);
   }
@@ -350,11 +350,11 @@ export class ServiceRuntime implements ColocatedService {
   }
 
   async #listen(): Promise<void> {
-    if (this.#options.colocation?.hasPort === false) return;
-
+    const { colocation, sharesPort } = this.#options;
+    if (colocation?.isPortHeldByParent) this.#port = this.#requestedPort;
+    if (colocation?.isPortHeldByParent || colocation?.hasPort === false) return;
     const listener = must(this.#listener, 'a listener');
-    const reusePort = this.#options.sharesPort !== undefined;
-    const place = { host: this.host, port: this.#requestedPort, reusePort };
+    const place = { host: this.host, port: this.#requestedPort, reusePort: sharesPort !== undefined };
     this.#port = await listener.listen(place, this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true');
     // A failed accept (too many open files) concerns one connection; the service goes on.
     listener.server.on('error', (error) => this.log.error({ status: 'error', error }));

@@ -35,7 +35,7 @@ export function launchProcess(
   });
 }
 
-export function nodeArguments({ main, args, role }: ProcessSpec): string[] {
+export function nodeArguments({ main, args, role }: Pick<ProcessSpec, 'main' | 'args' | 'role'>): string[] {
   const loader = role === 'service' ? typeScriptLoaderNodeArguments : [];
   return ['--import', preload, ...loader, fileURLToPath(main), ...args];
 }

@@ -8,10 +8,12 @@ const moduleWith = (code: string): string => `data:text/javascript,${encodeURICo
  */
 export async function linkWithoutRunning(url: string): Promise<unknown> {
   // Node links all modules before it runs the first, and the first one here throws.
-  const imports = [moduleWith('throw "linked"'), url].map((each) => `import ${JSON.stringify(each)};`);
+  const imports = [moduleWith('throw new Error("linked")'), url].map(
+    (each) => `import ${JSON.stringify(each)};`,
+  );
   const importer = moduleWith(imports.join(''));
   const thrown: unknown = await import(importer).catch((error: unknown) => error);
-  if (thrown === 'linked') return undefined;
+  if (thrown instanceof Error && thrown.message === 'linked') return undefined;
 
   // Node would blame the importer above, which the user has never written.
   const isMissing = thrown instanceof Error && thrown.message.endsWith(`imported from ${importer}`);

@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
-import { isGeneratedTableTypes, tableTypesFileOf } from '../../db-types.ts';
+import { isGeneratedTableTypes } from '../../db-types.ts';
 import type { VariableChanges } from '../../env-file.ts';
 import { limits } from '../../limits.ts';
 import { ownBinFile } from '../../own-command.ts';
@@ -105,28 +105,21 @@ export async function reloadConfig(
 
 /** Runs `holdfast db types` for the services with generated types. Resolves to a line for each change. */
 export async function refreshTableTypes(
-  specs: readonly ProcessSpec[],
+  candidates: readonly { readonly service: string; readonly tableTypesFile?: string | undefined }[],
   configFile: string,
+  signal?: AbortSignal,
 ): Promise<string[]> {
-  const generated = specs.flatMap((spec) => {
-    const file = tableTypesFileOf(spec, dirname(configFile));
+  const generated = candidates.flatMap(({ service, tableTypesFile: file }) => {
     if (file === undefined || !existsSync(file)) return [];
 
     const before = readFileSync(file, 'utf8');
-    return isGeneratedTableTypes(before) ? [{ service: spec.service, file, before }] : [];
+    return isGeneratedTableTypes(before) ? [{ service, file, before }] : [];
   });
   if (generated.length === 0) return [];
 
   const services = generated.map(({ service }) => service);
-  const { error } = await run([
-    process.execPath,
-    ownBinFile,
-    '--config',
-    configFile,
-    'db',
-    'types',
-    ...services,
-  ]);
+  const command = [process.execPath, ownBinFile, '--config', configFile, 'db', 'types', ...services];
+  const { error } = await run(command, {}, signal);
 
   const changed = generated.filter(({ file, before }) => readFileSync(file, 'utf8') !== before);
   const lines = changed.map(({ file }) => `${basename(file)} has the new table types.`);
@@ -155,6 +148,7 @@ function commandFiles(command: string, globs: readonly string[] | undefined, fol
 function run(
   command: readonly string[],
   variables: VariableChanges = {},
+  signal?: AbortSignal,
 ): Promise<{ message: unknown; error: string | undefined }> {
   const [program = '', ...args] = command;
   const child = spawn(program, args, {
@@ -162,6 +156,7 @@ function run(
     // The shared build would hide which files a module imports.
     env: { ...process.env, ...variables, NODE_NO_WARNINGS: '1', HOLDFAST_BUILD: 'off' },
     timeout: limits.sourceCheckMaxMs,
+    signal,
   });
   let message: unknown;
   let output = '';
@@ -173,7 +168,7 @@ function run(
   });
   return new Promise((resolve) => {
     // If the checker cannot be started, the check passes, and the restart itself shows any error.
-    child.on('error', () => resolve({ message, error: undefined }));
+    child.on('error', () => signal?.aborted || resolve({ message, error: undefined }));
     child.on('close', (code) => {
       const [first = ''] = output.split(/\n\s+at |\nNode\.js v/);
       // Node first quotes the lines of its own code that have thrown the error again.

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getCallSites } from 'node:util';
 import { nestedCommentRefusalOf, ternSeparator } from './comments.ts';
 import { formerReadingOf } from './earlier-histories/former-reading.ts';
 import { supersededChecksumsOf } from './earlier-histories/former-splitting.ts';
@@ -62,10 +63,12 @@ export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migratio
   });
 }
 
-/** `holdfast up --watch` follows imports, and has no other way to learn of the folder. */
+/** `--watch` follows imports, and has no other way to learn of the folder. */
 function reportToWatcher(migrationFolder: string): void {
   if (process.env.HOLDFAST_REPORT_MIGRATIONS !== 'on') return;
-  process.send?.({ migrationFolder }, undefined, {}, () => {});
+
+  const [, , migrationsInCaller] = getCallSites(3);
+  process.send?.({ migrationFolder, caller: migrationsInCaller?.scriptName }, undefined, {}, () => {});
 }
 
 function placeholderRefusalOf(

@@ -1,0 +1,6 @@
+import type { Topology } from '../../../operations/topology/index.ts';
+
+/** Leaves out `deploy.env`, as `up` does. It may name a database that unfinished code must not touch. */
+export function forDevelopment(topology: Topology): Topology {
+  return { ...topology, processes: topology.processes.map(({ deploy: _, ...spec }) => spec) };
+}
