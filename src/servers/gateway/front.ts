@@ -16,11 +16,12 @@ export interface GatewayHttpServerOptions {
   readonly port: FrontPort;
   readonly idleTimeoutMs: number;
   readonly checkEveryMs?: number | undefined;
+  readonly closesConnections?: boolean | undefined;
 }
 
 /** Manages the lifecycle of all client connections of the gateway. */
 export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
-  isDraining = false;
+  closesConnections: boolean;
   readonly idleSecondsMax: number;
   readonly #options: GatewayHttpServerOptions;
   readonly #clock: Clock;
@@ -32,6 +33,7 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
 
   constructor(options: GatewayHttpServerOptions) {
     this.#options = options;
+    this.closesConnections = options.closesConnections ?? false;
     this.idleSecondsMax = Math.ceil(options.idleTimeoutMs / 1_000);
     const { host } = options.activeConfig.options;
     this.#clock = host.clock;
@@ -90,7 +92,7 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
    * kernel resets connections that the worker has not accepted.
    */
   startDraining(): void {
-    if (this.#options.activeConfig.options.sharing.workers === 1) this.isDraining = true;
+    if (this.#options.activeConfig.options.sharing.workers === 1) this.closesConnections = true;
   }
 
   async close(quietMs: number, noneComes: Promise<void>): Promise<void> {
@@ -123,7 +125,7 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
   #closeQuiet(quietMs: number): void {
     const seen = new Map([...this.#clients].map((client) => [client, client.socket.bytesRead]));
     this.#closing = this.#clock.setTimer(quietMs, () => {
-      this.isDraining = true;
+      this.closesConnections = true;
       // Pending input is read before the connections are checked, in case the event loop was blocked.
       setImmediate(() => {
         for (const [client, bytesRead] of seen) {

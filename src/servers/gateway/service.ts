@@ -37,6 +37,8 @@ export interface GatewayOptions {
   readonly coordinatorSecret?: string | undefined;
   /** How often connections are checked. Tests shorten it. */
   readonly checkEveryMs?: number | undefined;
+  /** Whether every response has `Connection: close`, as it otherwise has only during a drain. */
+  readonly closesConnections?: boolean | undefined;
   /** The shared state, if this gateway is one of several workers. */
   readonly sharing?: CrossWorkerState | undefined;
   /** An additional worker shares the first worker's port and keys, and therefore its registration. */
@@ -51,7 +53,7 @@ export function gatewayService(
   options: GatewayOptions = {},
 ): ServiceDefinition {
   const { rules, idleTimeoutMs } = source;
-  const { checkEveryMs, workersAt } = options;
+  const { checkEveryMs, closesConnections, workersAt } = options;
   let current: ActiveGatewayConfig | undefined;
   return defineService({
     name: 'gateway',
@@ -91,7 +93,8 @@ export function gatewayService(
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {
-        const front = new GatewayHttpServer({ activeConfig, port, idleTimeoutMs, checkEveryMs });
+        const connections = { idleTimeoutMs, checkEveryMs, closesConnections };
+        const front = new GatewayHttpServer({ activeConfig, port, ...connections });
         if (workersAt === undefined) return front;
         return new GatewayWorkerPool({ clock: host.clock, log, sharing, port: workersAt }).join(front);
       });

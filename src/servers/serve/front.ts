@@ -16,6 +16,7 @@ export interface EmbeddedGatewayOptions {
   readonly hasRoutes: boolean;
   /** False if the gateway is embedded in another HTTP server, which then terminates TLS. */
   readonly hasPort: boolean;
+  readonly isPortHeldByParent: boolean | undefined;
   readonly variables: Variables;
   readonly clusterKey: string;
   readonly directory: ServiceDirectory;
@@ -58,6 +59,8 @@ export async function defineEmbeddedGateway(options: EmbeddedGatewayOptions): Pr
     keys,
     revocations: () => options.revocations,
     coordinatorSecret: options.coordinatorSecret,
+    // An idle connection would delay each reload, and a request that crosses its close would be lost.
+    closesConnections: options.isPortHeldByParent,
   });
 
   return {

@@ -246,6 +246,7 @@ export class MultiServiceProcess {
     const { topology, folder, host, onBug, address } = this.#options;
     const { directory, clusterKey } = this;
     const hasPort = address !== undefined;
+    const isPortHeldByParent = address?.isHeldByParent;
     const place = { PORT: String(address?.port ?? 0), HOST: address?.host };
     const variables = { ...serviceEnvVariables(this.#gatewaySpec, this.#settings), ...place };
 
@@ -253,7 +254,7 @@ export class MultiServiceProcess {
 
     const definition = await defineEmbeddedGateway({
       coordinatorSecret,
-      ...{ topology, folder, hasPort, variables, clusterKey, directory },
+      ...{ topology, folder, hasPort, isPortHeldByParent, variables, clusterKey, directory },
       hasRoutes: this.#plan.hasRoutes,
       revocations: this.#revocations,
       onDrain: () => this.#finishWork(),
@@ -266,7 +267,7 @@ export class MultiServiceProcess {
     this.#front = await startColocated(
       { ...definition, announce: false },
       { host, env: variables, onBug, discovery: directory.discoveryFor('gateway'), isAuxiliary: !hasPort },
-      { hasPort, isPortHeldByParent: address?.isHeldByParent, connections: this.#connections, front },
+      { hasPort, isPortHeldByParent, connections: this.#connections, front },
     );
     for (const { drainDeadline } of this.#services) this.#front.drainDeadline.allowFor(drainDeadline);
     if (this.#plan.hasRoutes) directory.add(this.#front);

@@ -69,7 +69,7 @@ const filesOf = (engine: string | undefined): Record<string, string> => ({
 });
 
 /** Starts a shop of two services under `serve --watch`. */
-export async function startWatchedShop(engine?: 'postgresql') {
+export async function startWatchedShop(engine?: 'postgresql', variables: NodeJS.ProcessEnv = {}) {
   const folder = new TestFolder(`
     import { Orders, Payments } from './contracts.ts';
     export default {
@@ -82,7 +82,12 @@ export async function startWatchedShop(engine?: 'postgresql') {
   for (const [name, content] of Object.entries(filesOf(engine))) folder.write(name, content);
 
   const NODE_OPTIONS = `--require ${JSON.stringify(join(folder.path, 'note-pid.cjs'))}`;
-  const cli = folder.start(['serve', '--watch'], { HOST: '127.0.0.1', PORT: '0', NODE_OPTIONS });
+  const cli = folder.start(['serve', '--watch'], {
+    HOST: '127.0.0.1',
+    PORT: '0',
+    NODE_OPTIONS,
+    ...variables,
+  });
   await cli.sees(/Watching for changes/, watchTimeoutMs);
   const url = /listening port=\d+ address=(\S+)/.exec(cli.out)?.[1];
 
@@ -115,7 +120,7 @@ export async function startWatchedShop(engine?: 'postgresql') {
     return [...read('pids.txt').trim().split(' '), ...postmasters].map((each) => Number.parseInt(each, 10));
   };
 
-  return { folder, cli, send, save, read, pids };
+  return { folder, cli, url, send, save, read, pids };
 }
 
 /** Edits, breaks and mends the contracts while orders are placed, and then presses Ctrl-C. */

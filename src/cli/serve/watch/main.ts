@@ -15,7 +15,7 @@ import { describeLinkError } from '../../up/linking/describe-link-error.ts';
 import { postgresRequestExtras } from '../../up/postgres-requests.ts';
 import { ModuleLinker } from '../../up/watch/linker.ts';
 import { addressOf } from '../address.ts';
-import { forDevelopment } from './topology.ts';
+import { forDevelopment, ignoredDataVariables } from './topology.ts';
 import type { ServerCommand, ServerReport } from './wire.ts';
 
 type LoadCommand = Extract<ServerCommand, { type: 'load' }>;
@@ -96,9 +96,8 @@ async function serve({ project }: LoadCommand, topology: Topology): Promise<void
   const environment = {
     ...process.env,
     ...(!topology.production && postgresRequestExtras.variables),
-    // The data is where `up` keeps it, and no load balancer needs time to notice a reload.
-    DATA_DIR: undefined,
-    HOLDFAST_DATA: undefined,
+    ...ignoredDataVariables,
+    // No load balancer needs time to notice a reload.
     HOLDFAST_DRAIN_DELAY_MS: undefined,
   };
 

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestFolder, untilExited, watchTimeoutMs } from '../../testing/harness.ts';
 import { checkReloadsLoseNoOrder, startWatchedShop } from '../testing/watched-shop.ts';
@@ -27,6 +29,7 @@ it('outlasts work that never ends, code that hangs or cannot start, and a crash'
   await save('payments.ts', `${payments} console.log('looping'); for (;;);`, 'looping');
   await save('payments.ts', payments.replace("NULL)'", "NULL)', 'NO SQL'"), 'Requests wait until');
   expect(await hanging).toBe('ECONNRESET');
+  expect(cli.out).toContain('Work in flight was cut off.');
 
   const waiting = send('/orders', { id: 'waited' });
   await save('payments.ts', payments);
@@ -38,6 +41,17 @@ it('outlasts work that never ends, code that hangs or cannot start, and a crash'
 
   cli.child.kill('SIGKILL');
   await untilExited(pids(), watchTimeoutMs);
+});
+
+it('leaves no connection open that a reload could close, and says that it ignores DATA_DIR', async () => {
+  const { folder, cli, url } = await startWatchedShop(undefined, { DATA_DIR: 'elsewhere' });
+
+  for (const path of ['/orders', '/nothing', '/ready']) {
+    const response = await fetch(`${url}${path}`);
+    expect(response.headers.get('connection')).toBe('close');
+  }
+  expect(cli.out).toContain('DATA_DIR is ignored');
+  expect(existsSync(join(folder.path, 'elsewhere'))).toBe(false);
 });
 
 it('names a service that serve cannot run, and the command that can', async () => {

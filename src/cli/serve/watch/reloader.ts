@@ -154,7 +154,7 @@ export class ServeReloader {
   }
 
   async #replaceWith(server: ServerProcess, sinceMs: number): Promise<'serving' | 'failed' | 'abandoned'> {
-    const { project, port } = this.#options;
+    const { project, port, say } = this.#options;
     let failure: 'failed' | 'abandoned' = 'failed';
     const abandon = (): void => {
       failure = 'abandoned';
@@ -175,7 +175,9 @@ export class ServeReloader {
     const earlier = this.#serving;
     this.#serving = undefined;
     port.hold();
-    await earlier?.stop(limits.reloadDrainMaxMs);
+    if ((await earlier?.stop(limits.reloadDrainMaxMs)) === 'killed') {
+      say('Work in flight was cut off. Jobs and sagas go on in a few seconds.');
+    }
 
     const isReady = await server.ask({ type: 'start' }, 'ready');
     clearTimeout(patience);

@@ -8,7 +8,7 @@ import { onStopSignals } from '../../up/driver/signals.ts';
 import { addressOf } from '../address.ts';
 import { HeldPort } from './port.ts';
 import { ServeReloader } from './reloader.ts';
-import { forDevelopment } from './topology.ts';
+import { forDevelopment, ignoredDataVariables } from './topology.ts';
 import type { ServedProject } from './wire.ts';
 
 /** `holdfast serve --watch`. Resolves to the exit code, after a signal. */
@@ -23,6 +23,12 @@ export async function serveAndWatch(
   const { hasRoutes, remote } = planServicePlacement(forDevelopment(topology), only, environment);
   for (const service of hasRoutes ? remote.keys() : []) {
     say(`${service} is listed under serve.separate. Run it with: npx holdfast serve ${service} --watch`);
+  }
+
+  for (const name of Object.keys(ignoredDataVariables).filter((each) => environment[each])) {
+    say(
+      `${name} is ignored, as under holdfast up. The data is in ${dataFolder}: --data names another folder.`,
+    );
   }
 
   const port = new HeldPort();

@@ -54,11 +54,12 @@ export class ServerProcess {
   }
 
   /** Lets the process drain, and kills it if that takes longer than `withinMs`. */
-  async stop(withinMs?: number): Promise<void> {
+  async stop(withinMs?: number): Promise<'drained' | 'killed'> {
     this.child.send({ type: 'stop' } satisfies ServerCommand, ignore);
     const timer = withinMs === undefined ? undefined : setTimeout(() => this.kill(), withinMs);
     await this.exited;
     clearTimeout(timer);
+    return this.child.signalCode === 'SIGKILL' ? 'killed' : 'drained';
   }
 
   /** Kills the process, and the processes that it has started. */

@@ -4,3 +4,6 @@ import type { Topology } from '../../../operations/topology/index.ts';
 export function forDevelopment(topology: Topology): Topology {
   return { ...topology, processes: topology.processes.map(({ deploy: _, ...spec }) => spec) };
 }
+
+/** The data is where `up` keeps it, whatever these variables say. */
+export const ignoredDataVariables = { DATA_DIR: undefined, HOLDFAST_DATA: undefined };

@@ -29,7 +29,8 @@ export interface ClientConnectionListener {
 
 /** The owner of the client connections. */
 export interface ClientConnectionOwner {
-  readonly isDraining: boolean;
+  /** Whether every response ends its connection. */
+  readonly closesConnections: boolean;
   /** The idle timeout between requests. */
   readonly idleSecondsMax: number;
   /** Handles a request whose head is complete. It must call `respond`, `forward` or `toApp`. */
@@ -317,7 +318,7 @@ export class ClientConnection {
   }
 
   #decidesToClose(): boolean {
-    return this.#owner.isDraining || !this.reader.isKeptAlive;
+    return this.#owner.closesConnections || !this.reader.isKeptAlive;
   }
 
   readonly #onDrain = (): void => {

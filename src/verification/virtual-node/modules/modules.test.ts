@@ -97,3 +97,11 @@ it("keeps undici's global dispatcher apart for each instance", async () => {
   expect(await responses(folder, { externals })).toEqual([['/a-1'], ['/a-2']]);
   expect(getGlobalDispatcher()).toBe(before);
 });
+
+it('says that it cannot run import source', async () => {
+  const folder = project({
+    'value.ts': "import source empty from './empty.wasm'; export default String(empty);",
+    'empty.wasm': '\0asm\x01\0\0\0',
+  });
+  await expect(responses(folder)).rejects.toThrow(/value\.ts.*cannot run `import source`/);
+});

@@ -1,5 +1,5 @@
 import { type AnyNode, type Identifier, type Literal, Parser, type Program } from 'acorn';
-import { namesDeclaredBy } from '../../../foundation/typescript/index.ts';
+import { namesDeclaredBy, withoutSourcePhase } from '../../../foundation/typescript/index.ts';
 
 /** A module's imports and exports, and its code as the body of a function, at the same lines and columns. */
 interface ModuleSource {
@@ -97,7 +97,11 @@ function scan(
     const program = parser.parse();
     return { program, edits, hasTopLevelAwait };
   } catch (cause) {
-    throw new SyntaxError(`${file}: ${(cause as Error).message}`, { cause });
+    const hasSourceImport = code !== withoutSourcePhase(code);
+    const remedy = hasSourceImport
+      ? '. A simulation cannot run `import source`: use WebAssembly.compile.'
+      : '';
+    throw new SyntaxError(`${file}: ${(cause as Error).message}${remedy}`, { cause });
   }
 }
 
