@@ -31,6 +31,8 @@ export const limits = {
   /** How long a connection waits for `serve --watch` to have running code, and the backlog of its port. */
   reloadWaitMaxMs: 60_000,
   reloadBacklog: 4_096,
+  /** How long `serve --watch` lets `db types` run. No reload waits for it. */
+  reloadTableTypesMaxMs: 300_000,
   /** How long `up` may take to check a process's files before it restarts the process. */
   sourceCheckMaxMs: 30_000,
   /** How long a process may drain before it is killed, unless it reports a longer wait for requests. */

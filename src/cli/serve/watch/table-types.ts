@@ -1,3 +1,4 @@
+import { limits } from '../../limits.ts';
 import { refreshTableTypes } from '../../up/watch/sources.ts';
 import type { ServiceSources } from './wire.ts';
 
@@ -25,7 +26,8 @@ export class TableTypesRefresher implements AsyncDisposable {
     this.#stale.clear();
     if (signal.aborted) return;
 
-    const lines = await refreshTableTypes(services, this.#configFile, signal);
+    const bounds = { signal, timeout: limits.reloadTableTypesMaxMs };
+    const lines = await refreshTableTypes(services, this.#configFile, bounds);
     if (!signal.aborted) for (const line of lines) this.#say(line);
   }
 

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { type SpawnOptions, spawn } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,6 +14,8 @@ export interface ServiceSourceFiles {
   readonly files: readonly string[];
   readonly error: string | undefined;
 }
+
+type RunBounds = Pick<SpawnOptions, 'signal' | 'timeout'>;
 
 // The running `up` of an earlier release may load this file, and its `launch.ts` does not export this URL.
 const preload = new URL('../../../../src/cli/preload.mjs', import.meta.url).href;
@@ -107,7 +109,7 @@ export async function reloadConfig(
 export async function refreshTableTypes(
   candidates: readonly { readonly service: string; readonly tableTypesFile?: string | undefined }[],
   configFile: string,
-  signal?: AbortSignal,
+  bounds?: RunBounds,
 ): Promise<string[]> {
   const generated = candidates.flatMap(({ service, tableTypesFile: file }) => {
     if (file === undefined || !existsSync(file)) return [];
@@ -119,7 +121,7 @@ export async function refreshTableTypes(
 
   const services = generated.map(({ service }) => service);
   const command = [process.execPath, ownBinFile, '--config', configFile, 'db', 'types', ...services];
-  const { error } = await run(command, {}, signal);
+  const { error } = await run(command, {}, bounds);
 
   const changed = generated.filter(({ file, before }) => readFileSync(file, 'utf8') !== before);
   const lines = changed.map(({ file }) => `${basename(file)} has the new table types.`);
@@ -148,14 +150,14 @@ function commandFiles(command: string, globs: readonly string[] | undefined, fol
 function run(
   command: readonly string[],
   variables: VariableChanges = {},
-  signal?: AbortSignal,
+  { signal, timeout = limits.sourceCheckMaxMs }: RunBounds = {},
 ): Promise<{ message: unknown; error: string | undefined }> {
   const [program = '', ...args] = command;
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     // The shared build would hide which files a module imports.
     env: { ...process.env, ...variables, NODE_NO_WARNINGS: '1', HOLDFAST_BUILD: 'off' },
-    timeout: limits.sourceCheckMaxMs,
+    timeout,
     signal,
   });
   let message: unknown;
