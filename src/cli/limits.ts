@@ -65,8 +65,8 @@ export const limits = {
   quotedErrorLengthMax: 2000,
   /** The maximum size of the manifest, and of the checksums, in a backup. */
   manifestBytesMax: 1 << 20,
-  /** An archive is read and written in pieces of this size. */
-  archiveChunkBytes: 1 << 18,
+  /** An archive is read and written in pieces of this size. Smaller ones cause more full collections. */
+  archiveChunkBytes: 1 << 22,
   portPollMs: 50,
   /**
    * Free ports are chosen below the ephemeral range. The system could give an ephemeral port to another

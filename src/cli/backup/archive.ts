@@ -65,6 +65,7 @@ export type BackupManifest = z.infer<typeof schema>;
  */
 export type BackupStoreReader = (store: string, entries: AsyncIterable<ArchiveEntry>) => Promise<void>;
 
+/** The caller syncs the file. */
 export async function writeBackupArchive(
   file: FileHandle,
   manifest: BackupManifest,
@@ -104,7 +105,6 @@ export async function writeBackupArchive(
   // Fast compression is used, because the services may be stopped meanwhile. A dump is compressed already.
   await writeMember(1, () => hasReachedDumps);
   if (hasReachedDumps) await writeMember(0, () => false);
-  await file.sync();
 }
 
 /** An invalid archive. The message continues a sentence that begins with the archive's name. */

@@ -15,7 +15,7 @@ export async function* readFolderTree(
     const file = join(folder, path);
     const stats = await stat(file);
     const mode = stats.mode & 0o777;
-    if (stats.isFile()) yield { path, mode, size: stats.size, body: contentOf(file) };
+    if (stats.isFile()) yield { path, mode, size: stats.size, body: contentOf(file, stats.size) };
     if (!stats.isDirectory()) continue;
     yield { path, mode, size: 0, body: undefined };
     const below = (await readdir(file)).sort().map((name) => `${path}/${name}`);
@@ -23,8 +23,9 @@ export async function* readFolderTree(
   }
 }
 
-async function* contentOf(file: string): AsyncIterable<Uint8Array> {
-  yield* createReadStream(file, { highWaterMark: limits.archiveChunkBytes });
+async function* contentOf(file: string, size: number): AsyncIterable<Uint8Array> {
+  // Each read allocates a whole chunk, however small the file is.
+  yield* createReadStream(file, { highWaterMark: Math.min(size + 1, limits.archiveChunkBytes) });
 }
 
 /** Writes entries into a new folder. They are on the disk when it resolves. */

@@ -94,10 +94,11 @@ export async function replaceLocalStores(
 
 /** Points the restored records at the databases that have got the dumps, and away from the former ones. */
 export function recordRestoredDatabases(homes: readonly DataHome[], databases: RestoredDatabases): void {
-  const { restoreId, locations } = databases;
+  const { restoreId, locations, servicesWithTables } = databases;
   for (const [service, location] of locations) {
-    const home = homes.find((each) => readDatabaseRecord(each, service) !== undefined);
-    // Without a record, the service may have no database at all.
+    // A backup from another machine has no records. A service without tables may have no database at all.
+    const recorded = homes.find((each) => readDatabaseRecord(each, service) !== undefined);
+    const home = recorded ?? (servicesWithTables.has(service) ? homes[0] : undefined);
     if (home === undefined) continue;
 
     const hasStarted = readDatabaseRecord(home, service)?.state !== 'accepted';

@@ -3,6 +3,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import {
   claimsFolderName,
   copiedFolderName,
+  dataDirLastBackupFileName,
   dataFolderEntries,
   identityFileName,
   realPathOf,
@@ -84,7 +85,8 @@ function isDataIn(dataDir: string, entry: string, { configFile, dataFolder }: Lo
 /** Returns the store's entries in its own folder, or in a copy of it. */
 export function entryNamesOf(store: LocalStore, folder = store.folder): string[] {
   const neverData = [stagingFolderName, claimsFolderName, copiedFolderName, 'lost+found'];
-  if (store.folder === store.root) neverData.push(basename(restoreMarkerPathOf(store.root)));
+  if (store.folder === store.root)
+    neverData.push(basename(restoreMarkerPathOf(store.root)), dataDirLastBackupFileName);
 
   const names = existsSync(folder) ? readdirSync(folder) : [];
   return names.filter((name) => !neverData.includes(name) && store.holds(name)).sort();

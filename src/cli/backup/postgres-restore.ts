@@ -19,6 +19,7 @@ interface Load {
   readonly target: LoadTarget;
   /** The target's name in messages. */
   readonly name: string;
+  readonly services: readonly string[];
 }
 
 /** The PostgreSQL part of a restore. */
@@ -43,7 +44,7 @@ export class PostgresRestore {
       const restoreId = restoreIdFor(`${project} ${createdAt}`, facts);
       const loads = dumps.map((dump) => loadOf(dump, databases, restoreId));
       const locations = new Map(databases.flatMap((database) => [...database.locations]));
-      return new PostgresRestore(loads, { restoreId, locations });
+      return new PostgresRestore(loads, { restoreId, locations, servicesWithTables: new Set() });
     } catch (error) {
       throw commandError(`${describeError(error)}\nTo restore only the files, add --without-postgresql.`);
     }
@@ -77,6 +78,11 @@ export class PostgresRestore {
       }
     }
     if (index !== this.#loads.length) throw commandError('The archive lacks a dump that it lists.');
+
+    for (const { target, services } of this.#loads) {
+      for (const service of services)
+        if (await target.hasTablesOf(service)) this.restored.servicesWithTables.add(service);
+    }
   }
 
   async end(): Promise<void> {
@@ -103,7 +109,7 @@ function loadOf(dump: DumpedDatabase, databases: readonly ConnectedDatabase[], r
     database: facts.name,
   });
   const target = new LoadTarget(connection, facts, restoreId, dump.tableCount);
-  if (target.isUsable) return { target, name };
+  if (target.isUsable) return { target, name, services: dump.services };
   throw commandError(
     `A restore overwrites no table, and ${name} is not empty. ` +
       'Create an empty database, and name it in DATABASE_URL.',

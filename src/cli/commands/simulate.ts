@@ -21,6 +21,7 @@ import type { SimulationWorkerTask } from '../simulate/wire.ts';
 import { type SimulationSeedPlan, SimulationWorkerPool } from '../simulate/workers.ts';
 import { ProgressBar } from '../terminal/progress.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
+import { commandOptionsOf } from '../workspace.ts';
 
 const timerMsMax = 2 ** 31 - 1;
 
@@ -89,14 +90,15 @@ function tasksOf(
   ): SimulationWorkerTask => {
     // The flags of the replay command. The PostgreSQL URL is not repeated, because it may contain a password.
     const flags = [
-      options.config && `--config ${options.config}`,
       options.generated && '--generated',
       options.only && `--only ${shellQuote(options.only)}`,
       options.accept && `--accept ${shellQuote(options.accept)}`,
       options.break && `--break ${options.break}`,
       postgres && (options.postgres === true ? '--postgres' : '--postgres <url>'),
     ];
-    const command = [`${ownCommand()} simulate`, named, ...flags].filter(Boolean).join(' ');
+    const command = [`${ownCommand()}${commandOptionsOf(options, folder)} simulate`, named, ...flags]
+      .filter(Boolean)
+      .join(' ');
     return {
       ...own,
       folder: dirname(configFile),

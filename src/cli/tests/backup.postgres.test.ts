@@ -151,6 +151,51 @@ it('starts no service on a half-restored database, and repeats the restore into 
   expect(await project.serveAndAdd(env, 'bob')).toEqual(['ada', 'bob']);
 });
 
+it('closes the former database after the restore of a backup from a folder without records', async () => {
+  const project = new UsersProject();
+  const former = await postgres();
+  const env = await postgres();
+  await project.serveAndAdd(former, 'ada');
+  expect(await project.command('backup a.tgz --data elsewhere', former)).toEqual(works());
+
+  expect(await project.command('restore a.tgz --yes', env)).toEqual(works());
+  expect(await project.command('serve', former)).toEqual(refuses(/was restored into.*db accept staff/));
+  expect(await project.command('backup a.tgz --yes', env)).toEqual(works());
+});
+
+it('restores with a pg_restore that is newer than the server, all or nothing', async () => {
+  const project = new UsersProject();
+  const former = await postgres();
+  const env = await postgres();
+  await project.serveAndAdd(former, 'ada');
+  await project.command('backup a.tgz', former);
+
+  const real = findProgram('pg_restore', process.env.PATH);
+  const [{ isOld }] = await askPostgres(`SELECT current_setting('server_version_num') < '17' AS "isOld"`);
+  const version17 = (filter) => ({
+    ...env,
+    ...before(
+      project,
+      'pg_restore',
+      `case "$*" in
+        --version) echo 'pg_restore (PostgreSQL) 17.2'; exit;;
+        *--file=-*) ${real} "$@" | sed '/^SET lock_timeout/a SET transaction_timeout = 0;' | ${filter};;
+        *) ${isOld} && echo 'unrecognized configuration parameter' >&2 && exit 1;;
+      esac`,
+    ),
+  });
+
+  if (isOld) {
+    const cutShort = version17("grep -v '^COMMIT;'; exit 1");
+    expect(await project.command('restore a.tgz --yes', cutShort)).toEqual(refuses(/pg_restore failed/));
+    expect(await askPostgres("SELECT FROM pg_tables WHERE tablename = 'users'", env.DATABASE_URL)).toEqual(
+      [],
+    );
+  }
+  expect(await project.command('restore a.tgz --yes', version17('cat; exit'))).toEqual(works());
+  expect(await project.serveAndAdd(env, 'bob')).toEqual(['ada', 'bob']);
+});
+
 it('gives each of two databases its own dump, and shows the progress of a large one', async () => {
   const project = new UsersProject();
   const configure = async () => {

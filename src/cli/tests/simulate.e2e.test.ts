@@ -39,9 +39,9 @@ it('passes the shop, with the same trace in one worker and in two', async () => 
 it('finds a missing compensation, and prints a command that replays it', async () => {
   const { folder, edit } = shop();
   edit('app/checkout.ts', /compensate: .*/, '');
-  const { code, err } = await folder.run('simulate', '--workers', '1');
+  const { code, err } = await folder.run('simulate', '--workers', '1', '--config', 'holdfast.config.ts');
   expect(err).toMatch(/^Seed 1 fails without any fault: The charges differ.*seed-1\.html\n/s);
-  expect(err).toContain('Replay it with: npx holdfast simulate --seed 1\n');
+  expect(err).toMatch(/^Replay it with: npx holdfast --config \S+\.config\.ts simulate --seed 1$/m);
   expect(code).toBe(1);
 });
 

@@ -200,13 +200,14 @@ class LevelLogger implements Logger {
 
   #write(level: Exclude<LogLevel, 'silent'>, phrase: Phrase, fields: LogFields | undefined): void {
     const lead = typeof phrase === 'string' ? phrase : '';
-    let given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
+    const given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
     if (isRepeatedConsequence(given.error, this.#copies.wallMs)) return;
-    if (typeof given.error === 'string') given = { ...given, error: this.#copies.withCommand(given.error) };
 
-    const own = sanitizeLogFields(
+    let own = sanitizeLogFields(
       weights[level] >= weights.error || isBug(given.error) ? withErrorStackField(given) : given,
     );
+    if (typeof own.error === 'string') own = { ...own, error: this.#copies.withCommand(own.error) };
+
     const text = this.#lines.write(level, lead, own);
     const { take, wallMs, trace } = this.#copies;
     take?.({

@@ -36,6 +36,9 @@ export const isInDataFolder = ({ dataFolder, dataDir = dataFolder }: DataHome): 
 /** The file in the data folder that has the time of the last backup, for services and monitoring. */
 export const lastBackupFileName = 'last-backup';
 
+/** The same file in a `DATA_DIR`, which in a container is the only folder that can be written and lasts. */
+export const dataDirLastBackupFileName = '.last-backup';
+
 /** The folder, beside the data, into which `db copy` moves the SQLite files. Backups leave it out. */
 export const copiedFolderName = '.copied';
 

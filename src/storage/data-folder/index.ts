@@ -33,6 +33,7 @@ export {
 export {
   copiedFolderName,
   type DataHome,
+  dataDirLastBackupFileName,
   dataDirOf,
   dataFolderEntries,
   dataHomeAt,

@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { accountOf, password, shopSettings, tokenIn, visitorAt } from '../testing/managed-shop.ts';
 import { printedLinkIn, ServedShop } from '../testing/served-shop.ts';
@@ -61,4 +62,20 @@ it('lets the owner in by a command, refuses unsafe starts, and restores a backup
         .status;
     expect([await statusFor(alice), await statusFor(bob)], path).toEqual([401, 200]);
   }
+}, 300_000);
+
+it('shows a backup as recent if only DATA_DIR lasts, as in a container', async () => {
+  await using elsewhere = new ServedShop();
+  await using shop = new ServedShop();
+  const env = { DATA_DIR: `${elsewhere.folder}/volume` };
+  const { url, lines } = await shop.serve(env);
+  const link = tokenIn({ url: printedLinkIn(lines) });
+  await visitorAt(url).authen.join({ ...accountOf('olga'), token: link });
+  const { token } = await visitorAt(url).authen.signIn({ username: 'olga', password });
+  const owner = visitorAt(url, async () => ({ authorization: `Bearer ${token}` }));
+  expect(await owner.readiness()).toMatchObject({ is_backup_recent: false });
+
+  expect(await shop.run(['backup', `${elsewhere.folder}/shop.tgz`], env)).toMatchObject({ code: 0 });
+  rmSync(`${shop.folder}/last-backup`);
+  expect(await owner.readiness()).toMatchObject({ is_backup_recent: true });
 }, 300_000);

@@ -1,18 +1,19 @@
-/** Runs `pg_dump` and `pg_restore`. They use libpq, which reads a URL differently than Holdfast does. */
+/** Runs PostgreSQL's client programs. They use libpq, which reads a URL differently than Holdfast does. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Writable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
+import * as consumers from 'node:stream/consumers';
 import { type ConnectionOptions, getCACertificates } from 'node:tls';
 import pg from 'pg';
 import { HoldfastError, ignore } from '../../../foundation/std/index.ts';
 import { findProgram } from '../../private-servers/index.ts';
 import type { PostgresUrlSettings } from '../postgres/url.ts';
 
-type ClientProgram = 'pg_dump' | 'pg_restore';
+type ClientProgram = 'pg_dump' | 'pg_restore' | 'psql';
 
 /** How much of the end of a program's standard error a message quotes. */
 const quotedErrorLengthMax = 2_000;
@@ -34,6 +35,8 @@ interface ProgramRun {
   readonly database?: PostgresUrlSettings;
   /** It is read to its end, even if the program exits earlier. */
   readonly input?: AsyncIterable<Uint8Array>;
+  /** Reads the standard output to its end. */
+  readonly read?: (output: Readable) => Promise<unknown>;
 }
 
 /** Rejects with the program's own error if it fails. */
@@ -43,11 +46,7 @@ export async function runClientProgram(name: ClientProgram, run: ProgramRun): Pr
   const args = url === undefined ? run.args : [`--dbname=${url}`, '--no-password', ...run.args];
 
   const env = { ...process.env, PGPASSWORD: password };
-  const child = spawn(requireClientProgram(name), args, {
-    env,
-    stdio: ['pipe', 'ignore', 'pipe'],
-    windowsHide: true,
-  });
+  const child = spawn(requireClientProgram(name), args, { env, windowsHide: true });
   const closed = once(child, 'close');
   let complaint = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
@@ -57,7 +56,8 @@ export async function runClientProgram(name: ClientProgram, run: ProgramRun): Pr
   child.stdin.on('error', ignore);
 
   try {
-    const [[code, signal]] = await Promise.all([closed, feed(child.stdin, run.input)]);
+    const reading = run.read?.(child.stdout) ?? child.stdout.resume();
+    const [[code, signal]] = await Promise.all([closed, feed(child.stdin, run.input), reading]);
     if (code === 0) return;
     throw new HoldfastError(
       'unavailable',
@@ -66,6 +66,15 @@ export async function runClientProgram(name: ClientProgram, run: ProgramRun): Pr
   } finally {
     child.kill();
   }
+}
+
+export async function majorVersionOf(name: ClientProgram): Promise<number> {
+  let text = '';
+  const read = async (output: Readable): Promise<void> => {
+    text = await consumers.text(output);
+  };
+  await runClientProgram(name, { args: ['--version'], read });
+  return Number(/\d+/.exec(text)?.[0]);
 }
 
 /** Unlike a pipeline, this does not fail if the program exits as soon as it has read all that it needs. */

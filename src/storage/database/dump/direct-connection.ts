@@ -16,6 +16,8 @@ export interface DatabaseFacts {
   readonly name: string;
   /** Tells whether two URLs lead to one database. */
   readonly identity: string;
+  /** The major version. */
+  readonly serverVersion: number;
   /** The tables and views, without those of PostgreSQL and of its extensions. */
   readonly tableCount: number;
   readonly schemas: readonly string[];
@@ -25,6 +27,7 @@ export interface DatabaseFacts {
 
 const factsSql = `SELECT current_database() AS name,
   extract(epoch FROM pg_postmaster_start_time()) || '/' || current_database() AS identity,
+  current_setting('server_version_num')::int / 10000 AS "serverVersion",
   (SELECT count(*)::int FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
     WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname !~ '^(pg_|information_schema$)' AND NOT EXISTS
       (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')

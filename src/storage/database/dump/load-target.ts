@@ -8,8 +8,9 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isRestoredBy, restoreMarkPrefixes } from '../postgres/placement/restore-marks.ts';
-import { runClientProgram } from './client-program.ts';
+import { hasTablesInAny, surveySchemas } from '../postgres/placement/survey.ts';
 import type { DatabaseFacts, DirectConnection } from './direct-connection.ts';
+import { runPgRestore } from './pg-restore.ts';
 
 const { begun, ended } = restoreMarkPrefixes;
 
@@ -69,11 +70,17 @@ export class LoadTarget {
     const list = join(scratch.path, 'contents');
     writeFileSync(list, withoutProvided(contents, this.#facts.schemas));
 
-    await runClientProgram('pg_restore', {
-      args: ['--single-transaction', '--no-owner', '--no-privileges', `--use-list=${list}`],
+    await runPgRestore({
+      args: ['--no-owner', '--no-privileges', `--use-list=${list}`],
+      dump,
       database: this.#connection.settings,
-      input: dump,
+      serverVersion: this.#facts.serverVersion,
     });
+  }
+
+  async hasTablesOf(service: string): Promise<boolean> {
+    const { query } = this.#connection;
+    return hasTablesInAny(query, await surveySchemas(query), service);
   }
 
   async end(): Promise<void> {

@@ -50,8 +50,9 @@ export class DumpSource {
 
   async dump({ dump, contents }: DumpFiles): Promise<void> {
     const snapshot = must(this.#snapshot, 'a pinned moment');
+    // The file is only a draft, which need not reach the disk.
     await runClientProgram('pg_dump', {
-      args: ['--format=custom', '--compress=1', `--snapshot=${snapshot}`, `--file=${dump}`],
+      args: ['--format=custom', '--compress=1', '--no-sync', `--snapshot=${snapshot}`, `--file=${dump}`],
       database: this.#connection.settings,
     });
     await this.#connection.run('ROLLBACK');

@@ -24,7 +24,7 @@ export const readinessHandlers = {
   async readiness(_, context) {
     const { config, database, env, state, request } = context;
     const address = new URL(publicOriginOf(config));
-    const backupAtMs = await readLastBackupMs(env.variables.HOLDFAST_DATA_FOLDER);
+    const backupAtMs = await readLastBackupMs(env.variables);
     return {
       is_address_public: address.protocol === 'https:' && !isThisMachine(address),
       untrusted_proxy: state.untrustedProxy ?? null,
@@ -49,9 +49,15 @@ export const readinessHandlers = {
   },
 } satisfies Partial<BookingHandlers>;
 
-/** `holdfast backup` leaves its time in the data folder. A file that cannot be read proves no backup. */
-async function readLastBackupMs(dataFolder: string | undefined): Promise<number | undefined> {
-  if (dataFolder === undefined) return undefined;
-  const text = await readFile(join(dataFolder, 'last-backup'), 'utf8').catch(() => '');
+/** `holdfast backup` leaves its time in DATA_DIR and in the data folder. */
+async function readLastBackupMs(variables: NodeJS.ProcessEnv): Promise<number | undefined> {
+  const { DATA_DIR: dataDir, HOLDFAST_DATA_FOLDER: dataFolder } = variables;
+  return (await readTimeMs(dataDir, '.last-backup')) ?? (await readTimeMs(dataFolder, 'last-backup'));
+}
+
+/** A file that cannot be read proves no backup. */
+async function readTimeMs(folder: string | undefined, name: string): Promise<number | undefined> {
+  if (!folder) return undefined;
+  const text = await readFile(join(folder, name), 'utf8').catch(() => '');
   return Date.parse(text.trim()) || undefined;
 }
