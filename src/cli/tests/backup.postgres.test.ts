@@ -134,7 +134,7 @@ it('starts no service on a half-restored database, and repeats the restore into 
   const expectClosed = async () =>
     expect(await project.command('serve --data other', env)).toEqual(refuses(/A restore .* has not ended/));
 
-  const failing = before(project, 'pg_restore', 'echo no space >&2; exit 1');
+  const failing = before(project, 'pg_restore', '[ "$1" = --version ] || { echo no space >&2; exit 1; }');
   expect(await project.command('restore a.tgz --yes', { ...env, ...failing })).toEqual(
     refuses(/no space.*run the restore again/s),
   );
@@ -142,7 +142,8 @@ it('starts no service on a half-restored database, and repeats the restore into 
 
   // This time the dump is loaded, and the command is killed before it has replaced the files.
   const real = findProgram('pg_restore', process.env.PATH);
-  const killing = before(project, 'pg_restore', `${real} "$@"; kill -9 $PPID; exit`);
+  const loadAndKill = `[ "$1" = --version ] || { ${real} "$@"; kill -9 $PPID; exit; }`;
+  const killing = before(project, 'pg_restore', loadAndKill);
   expect((await project.command('restore a.tgz --yes', { ...env, ...killing })).code).toBeNull();
   expect(await askPostgres('SELECT name FROM staff.users', env.DATABASE_URL)).toEqual([{ name: 'ada' }]);
   await expectClosed();
