@@ -223,8 +223,8 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await expect
     .poll(() => otto.said())
     .toEqual(
-      ['requested', 'confirmed'].map((state) =>
-        expect.stringContaining(`Appointment ${state}: 2097-01-07 09:30`),
+      ['Request received', 'Confirmed'].map((news) =>
+        expect.stringMatching(`^${news}: Monday, January 7, 2097, 9:30`),
       ),
     );
 
@@ -232,6 +232,7 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await press(lena, 'Delete account');
   await press(lena, 'Delete it now');
   await lena.page.getByText('The user has upcoming appointments.').waitFor();
+  await lena.page.getByText('To delete your account now, cancel these').waitFor();
   await inspect(lena, 'deletion');
   await press(lena, 'In 30 days');
   await lena.page.getByText('Your account will be deleted on').waitFor();

@@ -34,6 +34,14 @@ it('lets the owner in by a command, refuses unsafe starts, and restores a backup
   await expect(guest.authen.forgotPassword({ email: 'a@example.com' })).rejects.toThrow('needs email');
   expect(await refusalWith({})).toContain('runs already');
 
+  const remembered = await fetch(`${served.url}/authen/authen/device`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${token}` },
+  });
+  const [cookie] = remembered.headers.getSetCookie()[0].split(';');
+  const resumeAt = (url) => visitorAt(url, async () => ({ cookie })).authen.resumeSession();
+  expect(await resumeAt(served.url)).toMatchObject({ username: 'olga' });
+
   const archive = `${elsewhere.folder}/shop.tgz`;
   expect(await shop.run(['backup', archive, '--yes'])).toMatchObject({ code: 0 });
   await owner.saveSettings({ ...shopSettings, name: 'A mistake' });
@@ -49,6 +57,7 @@ it('lets the owner in by a command, refuses unsafe starts, and restores a backup
   const restored = await shop.serve();
   expect(await visitorAt(restored.url).shop()).toMatchObject({ mode: 'managed', settings: shopSettings });
   expect(printedLinkIn(restored.lines)).toBe('');
+  await expect(resumeAt(restored.url)).rejects.toMatchObject({ code: 'unauthenticated' });
 
   const bob = await signUpAt(restored.url, 'bob');
   expect(bob.user_id).toBe(alice.user_id);

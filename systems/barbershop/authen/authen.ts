@@ -7,6 +7,7 @@ import type { AuthenApi } from '../contracts/authen.ts';
 import type { BookingApi } from '../contracts/booking.ts';
 import { scrubBeforeStop } from '../deletion/scrub.ts';
 import type { mailVariables } from '../mail/settings.ts';
+import { forgetDevicesAfterRestore } from '../restored-devices.ts';
 import { openIdentityVerifier } from '../tokens.ts';
 import { AccountLifecycle, type SignedInUser } from './accounts.ts';
 import { SignInAttemptLimiter } from './attempts.ts';
@@ -43,6 +44,7 @@ export async function createAuthenComponents(
   const isReal = isServed || context.env.variables.HOLDFAST_PRODUCTION === 'true';
   await openShop(database, isReal ? 'managed' : 'open', isLabMode(context.env));
   const keys = await openSigningKeys(database, clock, context.restoreId);
+  await forgetDevicesAfterRestore(context, 'remembered_devices');
   const changes = new UserChangeFeed(database, clock);
   const users = new UserRepository(database, changes, guard);
   await users.fillKeys();

@@ -14,6 +14,7 @@ import {
   AppointmentMailJob,
   BarberMailJob,
   CalendarFetchJob,
+  DayClosedMailJob,
   DeletionMailJob,
   ExpiryJob,
   OfferJob,
@@ -37,6 +38,7 @@ interface JobTypes {
   mailAppointment: typeof AppointmentMailJob;
   mailBarber: typeof BarberMailJob;
   mailWaitingEntry: typeof WaitingMailJob;
+  mailClosedDay: typeof DayClosedMailJob;
   mailEndedWait: typeof WaitEndedMailJob;
   mailDeletion: typeof DeletionMailJob;
   text: typeof TextJob;
@@ -84,6 +86,11 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
     on: WaitingMailJob,
     ...mailJobOptions,
     effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'waiting', payload }),
+  },
+  mailClosedDay: {
+    on: DayClosedMailJob,
+    ...mailJobOptions,
+    effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'day-closed', payload }),
   },
   mailEndedWait: {
     on: WaitEndedMailJob,

@@ -62,6 +62,7 @@ export type DeletionMail = z.infer<typeof DeletionMail>;
 export const AppointmentMailJob = defineJob('mail-appointment', AppointmentMail);
 export const BarberMailJob = defineJob('mail-barber', BarberMail);
 export const WaitingMailJob = defineJob('mail-waiting', OfId);
+export const DayClosedMailJob = defineJob('mail-day-closed', OfId);
 export const WaitEndedMailJob = defineJob('mail-wait-ended', WaitEndedMail);
 export const DeletionMailJob = defineJob('mail-deletion', DeletionMail);
 export const TextJob = defineJob('send-text', OfId);

@@ -9,6 +9,7 @@ import { scrubBeforeStop } from '../deletion/scrub.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { AppointmentChanged, AppointmentErased, EmailVerified, UserDeleted } from '../events.ts';
 import { detailErrorBody, handleStatusRequest, permissionDeniedError } from '../responses.ts';
+import { forgetDevicesAfterRestore } from '../restored-devices.ts';
 import {
   type AuthenticatedCaller,
   isOfManagedAccount,
@@ -65,6 +66,7 @@ async function start(
   const { database, guard, config } = context;
   requireNumberInTexts(config);
   await ensureShopIdentity(database);
+  await forgetDevicesAfterRestore(context, 'guest_devices');
 
   const check = createGrpcUserLookup(context);
   const identities = openIdentityVerifier<AuthenticatedCaller>(context, {

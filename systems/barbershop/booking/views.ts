@@ -88,9 +88,11 @@ export const shownEntry = ({ id, date, is_confirmed }: Entry) => ({
 export const namedEntry = async (
   from: BookingDatabaseReader,
   entry: Entry,
+  closedIds: ReadonlySet<number>,
 ): Promise<NamedWaitingEntry> => ({
   ...shownEntry(entry),
   customer: customerNameOf(await findCustomer(from, entry.customer_id)),
+  ...(closedIds.has(entry.id) && { is_closed: true }),
 });
 
 export const shownPlace = (placement: Placement): Pick<Visit, 'employee_id' | 'starts_at' | 'ends_at'> => ({

@@ -18,6 +18,8 @@ export const chatLimits = {
 } as const;
 
 export const bookingLimits = {
+  /** The earlier requests whose holds one booking can replace. */
+  replacedHoldsMax: 4,
   /** It has room for a first and a last name of 64 characters each. */
   nameLengthMax: 130,
   cancelReasonLengthMax: 200,

@@ -61,6 +61,10 @@ export const refusals = {
     error: 'invalid_argument',
     message: "The name and the email address belong to the customer's account.",
   },
+  swap_with_former_barber: {
+    failure: 'wrong_state',
+    message: 'The barber of one of these appointments has left. Use Move to give it to another.',
+  },
   swap_with_itself: { error: 'invalid_argument', message: 'Choose two different appointments.' },
   merge_with_itself: { error: 'invalid_argument', message: 'Choose two different customers.' },
   merge_of_accounts: { error: 'aborted', message: 'Two accounts cannot be merged.' },

@@ -103,6 +103,14 @@ export type ExpectedTerms = z.infer<typeof Expected>;
 const BookingRequest = NewVisit.extend({ ...Booker.shape, expected: Expected });
 export type BookingRequest = z.input<typeof BookingRequest>;
 
+const Replacing = z.object({
+  replaces: z
+    .array(BookingRequest)
+    .max(bookingLimits.replacedHoldsMax)
+    .optional()
+    .describe('Earlier requests of a guest. Their holds are released if, and only if, this one succeeds.'),
+});
+
 /** A guest who has not opened the link proves by the request that made a hold that it is theirs. */
 const OfRequest = z.object({ request: BookingRequest });
 
@@ -114,7 +122,10 @@ const Move = Access.extend({ starts_at: Instant, employee_id: Id.optional() });
 const MailChoice = z.object({ is_on: z.boolean() });
 
 const WaitingEntry = z.object({ id: z.int(), date: z.string(), is_confirmed: z.boolean() });
-const NamedWaitingEntry = WaitingEntry.extend(Visit.pick({ customer: true }).shape);
+const NamedWaitingEntry = WaitingEntry.extend({
+  ...Visit.pick({ customer: true }).shape,
+  is_closed: z.boolean().optional().describe('Set while that day has no times, free or taken.'),
+});
 export type NamedWaitingEntry = z.infer<typeof NamedWaitingEntry>;
 
 /** A person without an account whose bookings an account manages. */
@@ -172,7 +183,7 @@ export const visitOperations = {
     http: 'POST /visits',
     status: 201,
     ...own,
-    input: BookingRequest,
+    input: BookingRequest.extend(Replacing.shape),
     output: Visit,
   },
   // A guest who has mistyped their address has no link. The request that made the hold is their proof.
@@ -245,7 +256,7 @@ export const visitOperations = {
     status: 201,
     ...own,
     ...byDevice,
-    input: BookingRequest.omit({ guest: true, for_name: true }),
+    input: BookingRequest.omit({ guest: true, for_name: true }).extend(Replacing.shape),
     output: Visit,
   },
   visitRequestedAsRegular: { http: 'POST /regular/visits/requested', ...readByRequest, ...byDevice },

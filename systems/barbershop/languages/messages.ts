@@ -25,5 +25,13 @@ export class MessageCatalog {
   }
 
   readonly t = (message: string, values?: Readonly<Record<string, string | number>>): string =>
-    String(this.formatOf(message).format(values));
+    withSingleStops(String(this.formatOf(message).format(values)), values);
+}
+
+/** A value that ends in a full stop, as "3:00 p.m." does, also ends its sentence. */
+export function withSingleStops(text: string, values: Readonly<Record<string, unknown>> = {}): string {
+  return Object.values(values)
+    .filter((value) => typeof value === 'string')
+    .filter((value) => /\p{L}\.$/u.test(value))
+    .reduce((result, value) => result.replaceAll(`${value}.`, () => value), text);
 }

@@ -265,6 +265,56 @@ it('does not say that nothing was done after a 503 for a purchase whose outcome 
   expect(store.orders.orders).toHaveLength(before + 1);
 });
 
+it('settles a purchase whose only attempt gets a 503', async () => {
+  const givenUp = { status: 503, json: { error: { message: 'nothing was bought' } } };
+  await page.route('**/orders', (route) => route.fulfill(givenUp), { times: 1 });
+  await page.getByRole('button', { name: 'Buy Tux' }).click();
+  await card('Tux').getByText('Nothing was bought.').waitFor();
+  expect(await card('Tux').innerText()).not.toContain('not confirmed');
+});
+
+it('keeps a purchase pending after a 503 if another tab has repeated it meanwhile', async () => {
+  const other = await context.newPage();
+  await other.goto(store.frontEnd.url);
+  await other.route('**/orders', (route) => route.abort());
+  const first = Promise.withResolvers();
+  await page.route('**/orders', first.resolve);
+  await page.getByRole('button', { name: 'Buy Tux' }).click();
+
+  await other.getByText('not confirmed yet').waitFor();
+  await other.getByRole('button', { name: 'Buy Tux' }).click();
+  await other.getByText('The shop cannot be reached.').waitFor();
+  await page.waitForFunction(() => Object.values(localStorage).join().includes('isRepeated'));
+  await (await first.promise).fulfill({ status: 503, json: { error: { message: 'nothing was bought' } } });
+  await card('Tux').getByText('Your earlier attempt may have succeeded.').waitFor();
+});
+
+it('says when it leaves out older orders, and looks up an order as the page writes it', async () => {
+  const orders = Array.from({ length: 10 }, (_, index) => ({
+    number: 900 + index,
+    name: 'Tux',
+    quantity: 1,
+  }));
+  await page.evaluate((json) => localStorage.setItem('toystore.orders', json), JSON.stringify(orders));
+  await page.reload();
+  const note = page.getByText('Older orders are not listed.');
+  expect(await note.isVisible()).toBe(false);
+
+  const number = store.orders.orders.length;
+  await page.getByRole('button', { name: 'Buy Tux' }).click();
+  await note.waitFor();
+  expect(await page.locator('#bought li').count()).toBe(10);
+
+  for (const [typed, found] of [
+    [`#${number}`, `Order ${number}: 1 × Tux`],
+    ['order 9999', 'There is no order 9999.'],
+  ]) {
+    await page.getByLabel('Order number').fill(typed);
+    await page.keyboard.press('Enter');
+    await page.getByText(found).waitFor();
+  }
+});
+
 it('buys beside six hidden tabs, and a tab catches up when it is shown again', async () => {
   // A headless browser shows all its tabs.
   const setHidden = (tab, value) =>

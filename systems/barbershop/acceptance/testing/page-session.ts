@@ -140,7 +140,7 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
     await page.getByLabel('Current password').fill('wrong');
     await page.getByLabel('New password').fill('another secret');
     await page.keyboard.press('Enter');
-    await page.getByText('Invalid credentials.').waitFor();
+    await page.getByText('This is not your current password.').waitFor();
     await page.getByLabel('Current password').fill('secret');
     await page.keyboard.press('Enter');
     await page.getByText('Changed. Other devices have to sign in again.').waitFor();

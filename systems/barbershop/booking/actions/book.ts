@@ -1,5 +1,5 @@
 import type { Roster } from '../../contracts/access.ts';
-import type { ExpectedTerms } from '../../contracts/visits.ts';
+import type { BookingRequest, ExpectedTerms } from '../../contracts/visits.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { digestOf } from '../../quotas.ts';
 import { enforce } from '../../responses.ts';
@@ -10,6 +10,7 @@ import type { KnownMode } from '../core/modes.ts';
 import type { Order } from '../core/orders.ts';
 import { checkExpectedTerms } from '../core/quotes.ts';
 import { addAppointment } from '../store/appointment-writes.ts';
+import { findByRequestKey } from '../store/appointments.ts';
 import { readSettings } from '../store/catalog.ts';
 import { requireCustomer } from '../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
@@ -29,7 +30,7 @@ import { requireNotBlocked } from './block.ts';
 import { updateAppointment } from './changes.ts';
 import { requireStillOffered } from './conflicts.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
-import { holdAppointment } from './holds.ts';
+import { dropHold, holdAppointment } from './holds.ts';
 import { submitAppointment } from './lifecycle.ts';
 import { verifyGuest } from './merge.ts';
 
@@ -86,6 +87,17 @@ export const requestKeyOf = (
   input: { readonly request_id?: string | undefined },
   userId: number | undefined,
 ): string | null => (input.request_id === undefined ? null : digestOf(JSON.stringify([userId, input])));
+
+/** Releases the holds that these requests of a guest have made. */
+export async function releaseHolds(
+  tx: BookingTransaction,
+  requests: readonly BookingRequest[] = [],
+): Promise<void> {
+  for (const request of requests) {
+    const held = await findByRequestKey(tx, requestKeyOf(request, undefined));
+    if (isHold(held)) await dropHold(tx, held);
+  }
+}
 
 /** Turns a hold into a booking, once its customer has used the mailed link or code. */
 export async function acceptHold(

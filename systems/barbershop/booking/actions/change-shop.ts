@@ -2,12 +2,16 @@ import type { Roster } from '../../contracts/access.ts';
 import type { Resolution } from '../../contracts/shop.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import type { Appointment } from '../core/appointment.ts';
+import { DayClosedMailJob } from '../jobs.ts';
 import { allUpcoming } from '../store/appointments.ts';
 import type { BookingTransaction } from '../store/database.ts';
+import { allEntries } from '../store/waiting.ts';
 import { wakeWaitingList } from './changes.ts';
+import { idsOnClosedDays } from './closed-days.ts';
 import { readConflicts } from './conflicts.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
 import { cancelTogether } from './lifecycle.ts';
+import { voidUnfitOffers } from './waiting-list.ts';
 
 export type ShopChange = (tx: BookingTransaction, roster: Roster) => Promise<unknown>;
 
@@ -40,6 +44,8 @@ export async function applyShopChange(
   try {
     const cancelled = await guard.write([], async (tx) => {
       const conflictsBefore = await readConflicts(tx, roster, nowMs);
+      const waiting = (await allEntries(tx)).filter((entry) => entry.is_confirmed === 1);
+      const closedBefore = await idsOnClosedDays(tx, waiting, roster);
       await change(tx, roster);
       const conflictsAfter = await readConflicts(tx, roster, nowMs);
 
@@ -55,6 +61,11 @@ export async function applyShopChange(
       const chosen = colliding.filter(({ id }) => cancelledIds.includes(id));
       await cancelTogether(tx, chosen, reason, context);
       await wakeWaitingList(tx);
+
+      const closedIds = (await idsOnClosedDays(tx, waiting, roster)).difference(closedBefore);
+      // An entry with an open offer waits again from now on, and is told too.
+      if (closedIds.size > 0) await voidUnfitOffers(tx, roster, nowMs);
+      for (const id of closedIds) await tx.enqueue(DayClosedMailJob, { id });
       return chosen;
     });
     return { isSaved: true, affected: cancelled };

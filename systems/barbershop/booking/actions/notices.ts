@@ -15,6 +15,10 @@ export async function postNotice(
 ): Promise<void> {
   const { customerId: id } = appointment;
   const customerId = isGuest(id) ? accountIdOf(await findCustomer(tx, id)) : id;
-  if (customerId !== undefined)
-    await sagas.notice.start(appointmentNoticeOf({ ...appointment, customerId }, news), { tx });
+  if (customerId === undefined) return;
+
+  const notice = appointmentNoticeOf({ ...appointment, customerId }, news);
+  // The page looks up a relative's name, so that it does not outlive their deletion in a chat or a saga.
+  const text = customerId === id ? notice.text : `${notice.text} Customer ${id}.`;
+  await sagas.notice.start({ ...notice, text }, { tx });
 }

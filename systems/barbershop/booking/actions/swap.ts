@@ -29,6 +29,9 @@ export async function planSwap(
   enforce(checkMovable(one) ?? checkMovable(other));
 
   const catalog = await readCatalog(from, access.roster);
+  const isBookable = ({ employeeId }: Appointment): boolean =>
+    catalog.barbers.some(({ id }) => id === employeeId);
+  if (!isBookable(one) || !isBookable(other)) throw refusalError('swap_with_former_barber');
 
   async function place(visit: Appointment, partner: Appointment): Promise<Placement> {
     const order = {

@@ -115,7 +115,11 @@ export async function offerFreeTimes(context: BookingContext): Promise<void> {
 }
 
 /** Voids the offers that a change of the shop has made impossible to accept. */
-async function voidUnfitOffers(tx: BookingTransaction, roster: Roster, nowMs: number): Promise<void> {
+export async function voidUnfitOffers(
+  tx: BookingTransaction,
+  roster: Roster,
+  nowMs: number,
+): Promise<void> {
   const conflictsOf = await readConflicts(tx, roster, nowMs);
   const offers = await openOffers(tx);
   for (const offer of offers) {

@@ -9,7 +9,7 @@ import { composeDeletionMail } from './deletion.ts';
 import { composeSeriesMail } from './series.ts';
 import { composeBarberMail } from './to-barbers.ts';
 import { composeAppointmentMail } from './to-customers.ts';
-import { composeWaitEndedMail, composeWaitingMail } from './waiting-list.ts';
+import { composeDayClosedMail, composeWaitEndedMail, composeWaitingMail } from './waiting-list.ts';
 
 /** It is stored with a mail that has failed. */
 export type MailRequest =
@@ -17,6 +17,7 @@ export type MailRequest =
   | { readonly type: 'barber'; readonly payload: BarberMail }
   | { readonly type: 'deletion'; readonly payload: DeletionMail }
   | { readonly type: 'waiting'; readonly payload: { readonly id: number } }
+  | { readonly type: 'day-closed'; readonly payload: { readonly id: number } }
   | { readonly type: 'wait-ended'; readonly payload: WaitEndedMail };
 
 export const outboxOf = (context: BookingContext): MailOutbox<MailRequest> =>
@@ -29,6 +30,7 @@ async function compose(request: MailRequest, jobId: string, context: BookingCont
   const { type, payload } = await withCurrentTimes(request, context);
   if (type === 'deletion') return composeDeletionMail(jobId, payload, context);
   if (type === 'waiting') return composeWaitingMail(payload.id, context);
+  if (type === 'day-closed') return composeDayClosedMail(jobId, payload.id, roster, context);
   if (type === 'wait-ended') return composeWaitEndedMail(jobId, payload, context);
 
   const composeOne = (visit?: MailedVisit): Promise<Composition> =>

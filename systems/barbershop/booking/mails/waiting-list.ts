@@ -1,7 +1,9 @@
 import { DateTime } from 'luxon';
+import type { Roster } from '../../contracts/access.ts';
 import { loadMessages } from '../../languages/files.ts';
 import type { Composition } from '../../mail/outbox.ts';
 import { pageLink } from '../../mail/settings.ts';
+import { idsOnClosedDays } from '../actions/closed-days.ts';
 import type { BookingContext } from '../actions/context.ts';
 import type { WaitEndedMail } from '../jobs.ts';
 import { findAppointment } from '../store/appointments.ts';
@@ -35,6 +37,41 @@ export async function composeWaitingMail(id: number, context: BookingContext): P
     paragraphs,
     action: { label: t('Join the waiting list'), url: pageLink(config, `/waiting/${id}`, entry.token) },
     closing: t('The same link takes you off the list. If you did not ask for this, ignore this mail.'),
+  };
+}
+
+export async function composeDayClosedMail(
+  jobId: string,
+  id: number,
+  roster: Roster,
+  context: BookingContext,
+): Promise<Composition> {
+  const { database, config } = context;
+  const entry = await findEntry(database, id);
+  if (entry === undefined || !(await idsOnClosedDays(database, [entry], roster)).has(id))
+    return 'superseded';
+  const customer = await findCustomer(database, entry.customer_id);
+  if (!customer?.email) return 'superseded';
+
+  const shop = await readLetterhead(database);
+  const messages = await loadMessages((await readerOf(customer, context)).language, shop.settings);
+  const { t } = messages;
+  const day = dateText(DateTime.fromISO(entry.date), messages);
+
+  return {
+    id: jobId,
+    personId: customer.id,
+    shop,
+    messages,
+    to: customer.email,
+    subject: `${t('Closed')}: ${day}`,
+    paragraphs: [
+      t('No times are offered on {day} any more. You keep your place on the list, in case that changes.', {
+        day,
+      }),
+      t('For {name}', { name: customer.name }),
+    ],
+    action: { label: t('Book another time'), url: pageLink(config, '/book') },
   };
 }
 

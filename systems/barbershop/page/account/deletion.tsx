@@ -8,6 +8,7 @@ import { Link } from '../controls/link.tsx';
 import { LoadingPlaceholder } from '../controls/notice.tsx';
 import { t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
+import { errorCodeOf } from '../foundation/problems.ts';
 import { useAsyncAction } from '../foundation/use-attempt.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { deleteAccount } from '../session/account.ts';
@@ -90,8 +91,16 @@ interface ConfirmationProps {
 
 function Confirmation({ schedule, close }: ConfirmationProps) {
   const [problem, attempt] = useAsyncAction();
+  const [isBlocked, setBlocked] = useState(false);
   const loaded = useAsyncValue(loadUpcomingVisits);
   if (loaded.value === undefined && !loaded.hasFailed) return <LoadingPlaceholder loaded={loaded} />;
+
+  const deleteNow = (): Promise<void> =>
+    deleteAccount().catch(async (error: unknown) => {
+      await loaded.reloadAndWait();
+      setBlocked(errorCodeOf(error) === 'aborted');
+      throw error;
+    });
 
   return (
     <>
@@ -116,6 +125,11 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
       {schedule && (
         <CancelledVisits visits={loaded.value} erasesAtMs={Date.now() + limits.graceDays * dayMs} />
       )}
+      {isBlocked && (
+        <ListedVisits visits={(loaded.value ?? []).filter((visit) => !isOfRelative(visit))}>
+          {t('To delete your account now, cancel these appointments first:')}
+        </ListedVisits>
+      )}
       <ErrorMessage>{problem}</ErrorMessage>
       <div className="buttons">
         <button type="button" onClick={close}>
@@ -126,7 +140,7 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
             {t('In {days} days', { days: limits.graceDays })}
           </button>
         )}
-        <button type="button" className="grave" onClick={() => attempt(deleteAccount)}>
+        <button type="button" className="grave" onClick={() => attempt(deleteNow)}>
           {t('Delete it now')}
         </button>
       </div>

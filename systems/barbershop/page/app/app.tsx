@@ -32,7 +32,9 @@ export function App() {
         {page}
       </SignedIn>
     );
-  if (page !== undefined) return <Frame visitor="guest">{page}</Frame>;
+  // Without a link's token, only an account opens a visit.
+  const needsAccount = path.startsWith('/visit/') && token === undefined;
+  if (page !== undefined && !needsAccount) return <Frame visitor="guest">{page}</Frame>;
 
   if (shop === undefined && !hasFailed) return null;
   if (path === '/' && shop?.is_set_up)

@@ -14,6 +14,7 @@ import { loadRegular } from './regular.tsx';
 import { ServicesStep } from './services-step.tsx';
 import { goToStep, type Step, useStepInAddress } from './steps.ts';
 import { TimeStep } from './time-step.tsx';
+import { useOutcome } from './use-outcome.ts';
 import { useTabState } from './use-tab-state.ts';
 import { firstWishOf, planOf, reachableStepOf, type Wish } from './wish.ts';
 
@@ -50,8 +51,7 @@ function BookingFlow({ barberId, regular, reloadRegular }: BookingFlowProps) {
   const resumes = named !== undefined;
   const firstWish = firstWishOf(shop, regular, barberId);
   const [wish, setWish] = useTabState('barbershop.wish', firstWish, resumes);
-  const [outcome, setOutcome] = useTabState<BookingOutcome | null>('barbershop.outcome', null, true);
-  const hold = outcome?.kind === 'held' ? outcome : undefined;
+  const { outcome, hold, setOutcome, replaceHold } = useOutcome(named);
   const [releaseCount, setReleaseCount] = useState(0);
   const [draft] = useState(() => new Map<string, string>());
   // A regular's usual choice leaves only the time to choose, as does a barber in a shop without services.
@@ -74,7 +74,7 @@ function BookingFlow({ barberId, regular, reloadRegular }: BookingFlowProps) {
     setReleaseCount((count) => count + 1);
   }
 
-  const booker = { regular, reloadRegular, draft, finish, release };
+  const booker = { regular, reloadRegular, draft, finish, replaceHold, release };
   const plan = planOf(shop, wish);
   const step = reachableStepOf(named ?? firstStep, plan);
   // The held time cannot be quoted again, because it is taken.

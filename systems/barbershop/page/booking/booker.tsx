@@ -1,5 +1,5 @@
 import type { ChangeEvent } from 'react';
-import type { Regular } from '../../contracts/visits.ts';
+import type { BookingRequest, Regular, Visit } from '../../contracts/visits.ts';
 import { FormField, type FormValues } from '../controls/form.tsx';
 import { linkTo } from '../controls/link.tsx';
 import { currentLanguage, currentLocale, richText, t } from '../foundation/language.ts';
@@ -14,6 +14,11 @@ export interface BookerState {
   /** What has been typed, by the field's name. */
   readonly draft: Map<string, string>;
   readonly finish: (outcome: BookingOutcome) => void;
+  /** Sends a request with those whose holds it replaces: the shop releases them only if it succeeds. */
+  readonly replaceHold: (
+    request: BookingRequest,
+    send: (replacing: BookingRequest & { replaces: BookingRequest[] }) => Promise<Visit>,
+  ) => Promise<Visit>;
   /** Releases the time that this tab holds, if any. */
   readonly release: () => Promise<void>;
 }

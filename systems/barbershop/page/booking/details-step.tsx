@@ -83,22 +83,22 @@ function DetailsForm({ order, booker, refused }: DetailsFormProps) {
   const [isForOther, setForOther] = useState(false);
   if (!hasAccount() && shop.mail === 'off') return <AccountNeeded />;
 
-  const { draft, finish } = booker;
+  const { draft, finish, replaceHold } = booker;
   const regular = isForOther ? null : booker.regular;
 
   async function book(fields: FormValues): Promise<void> {
     const wanted = { ...order, ...personIn(fields), note: fields.note, request_id: requestId };
-    await booker.release();
-    if (hasAccount()) return navigate(`/visit/${(await bookingApi.reserve(wanted)).id}`, { replace: true });
-    if (regular !== null)
-      return finish({
-        kind: 'booked',
-        visit: await anonymousBookingApi.reserveAsRegular(wanted),
-        request: wanted,
-      });
+    if (hasAccount()) {
+      const { id } = await replaceHold(wanted, bookingApi.reserve);
+      return navigate(`/visit/${id}`, { replace: true });
+    }
+    if (regular !== null) {
+      const visit = await replaceHold(wanted, anonymousBookingApi.reserveAsRegular);
+      return finish({ kind: 'booked', visit, request: wanted });
+    }
 
     const request = { ...wanted, guest: guestIn(fields) };
-    finish({ kind: 'held', visit: await anonymousBookingApi.reserve(request), request });
+    finish({ kind: 'held', visit: await replaceHold(request, anonymousBookingApi.reserve), request });
   }
 
   return (

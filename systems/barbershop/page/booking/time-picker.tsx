@@ -66,13 +66,15 @@ export function TimePicker({ load, chosen, choose, current, whenFull, firstDate 
         </button>
       </div>
       <DayStrip days={days} chosen={day.date} choose={setChosenDate} />
-      <p role="status">
-        <DayStatus day={day} />
-      </p>
-      {loaded.hasFailed && <ErrorMessage>{t('The free times could not be refreshed.')}</ErrorMessage>}
-      {day.times.length > 0 ? (
+      <p role="status">{!loaded.isStale && <DayStatus day={day} />}</p>
+      {loaded.isStale && <LoadingPlaceholder loaded={loaded} />}
+      {loaded.hasFailed && !loaded.isStale && (
+        <ErrorMessage>{t('The free times could not be refreshed.')}</ErrorMessage>
+      )}
+      {!loaded.isStale && day.times.length > 0 && (
         <Times times={day.times} chosen={chosen} choose={choose} current={current} />
-      ) : (
+      )}
+      {!loaded.isStale && day.times.length === 0 && (
         <div className="buttons">
           {day.is_full && whenFull?.(day.date)}
           {nextDate && (

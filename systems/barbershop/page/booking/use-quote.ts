@@ -12,7 +12,7 @@ interface QuoteState {
 
 /** `load` must be a stable function. */
 export function useQuote(load: () => Promise<Quote>): QuoteState {
-  const { value, reload } = useAsyncValue(
+  const { value, isStale, reload } = useAsyncValue(
     useCallback(
       () =>
         load().then(
@@ -22,7 +22,7 @@ export function useQuote(load: () => Promise<Quote>): QuoteState {
       [load],
     ),
   );
-  return { ...value, reload };
+  return isStale ? { reload } : { ...value, reload };
 }
 
 /** The part of a request that books exactly what was quoted. */

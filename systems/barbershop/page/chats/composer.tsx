@@ -1,4 +1,5 @@
 import { type FormEvent, type KeyboardEvent, useState } from 'react';
+import { ErrorMessage } from '../controls/form.tsx';
 import { t } from '../foundation/language.ts';
 import { limits } from '../foundation/limits.ts';
 import type { Conversation } from './conversation.ts';
@@ -10,9 +11,10 @@ interface ComposerProps {
 
 export function MessageComposer({ conversation, name }: ComposerProps) {
   const [text, setText] = useState('');
+  const isTooLong = text.trim().length > limits.messageLengthMax;
   const send = (event: FormEvent): void => {
     event.preventDefault();
-    if (text.trim() === '') return;
+    if (text.trim() === '' || isTooLong) return;
     conversation.say(text.trim());
     setText('');
   };
@@ -25,11 +27,19 @@ export function MessageComposer({ conversation, name }: ComposerProps) {
   };
   return (
     <form className="composer" onSubmit={send}>
+      {isTooLong && (
+        <ErrorMessage>
+          {t('This message has {count} characters. Shorten it to {max} to send it.', {
+            count: text.trim().length,
+            max: limits.messageLengthMax,
+          })}
+        </ErrorMessage>
+      )}
       <textarea
         aria-label={t('Message to {name}', { name })}
         placeholder={t('Write a message')}
         rows={1}
-        maxLength={limits.messageLengthMax}
+        aria-invalid={isTooLong || undefined}
         enterKeyHint="enter"
         value={text}
         onKeyDown={onKeyDown}

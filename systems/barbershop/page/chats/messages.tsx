@@ -9,7 +9,7 @@ import type { Session } from '../session/session.ts';
 import { markChatRead } from './chats.ts';
 import type { Conversation, ConversationState } from './conversation.ts';
 import { groupMessages, type MessageGroup } from './groups.ts';
-import { messageTextOf, noticeSenderId } from './notices.ts';
+import { MessageText, noticeSenderId } from './notices.tsx';
 import type { Chat } from './wire.ts';
 
 export interface ChatMessageListProps {
@@ -69,7 +69,7 @@ function GroupView({ at, author, beginsDay, messages, isOwn }: MessageGroup & { 
         </p>
         {messages.map(({ seq, text, user_id }) => (
           <p key={seq} className="message" data-notice={user_id === noticeSenderId || undefined}>
-            {messageTextOf({ text, user_id })}
+            <MessageText text={text} user_id={user_id} />
           </p>
         ))}
       </div>
@@ -117,7 +117,7 @@ function Announcements({
     <div className="aside" role="log" aria-label={t('New messages')}>
       {unannounced.slice(-3).map(({ seq, author, ...message }) => (
         <p key={seq}>
-          {author}: {messageTextOf(message)}
+          {author}: <MessageText {...message} />
         </p>
       ))}
     </div>

@@ -110,12 +110,7 @@ export const PriceField = ({ currency, ...input }: Partial<FieldProps> & { reado
 );
 
 export const CancelReasonField = () => (
-  <FormField
-    label={t('Message to the customer (optional)')}
-    name="cancel_reason"
-    maxLength={200}
-    required={false}
-  />
+  <FormField label={t('Message to the customer (optional)')} name="cancel_reason" required={false} />
 );
 
 interface SelectProps extends ComponentProps<'select'> {

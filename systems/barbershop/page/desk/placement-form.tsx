@@ -151,8 +151,9 @@ function FreeTimes({ order, barberId, date, time, choose }: FreeTimesProps) {
     if (needsService || date === '') return t('Choose a service and a date to see the free times.');
     return bookingApi.deskTimes({ ...order, employee_id: barberId, date }).catch(userFacingErrorMessageOf);
   }, [order, barberId, date, needsService]);
-  const times = useAsyncValue(load).value ?? '';
+  const { value: times = '', isStale } = useAsyncValue(load);
 
+  if (isStale) return <small>{t('Loading …')}</small>;
   if (typeof times === 'string') return <small>{times}</small>;
   if (times.length === 0) return <small>{t('This barber has no free time left on this day.')}</small>;
   return (

@@ -19,7 +19,8 @@ export function SwapChoice({ visit, settle }: VisitFormProps) {
       [date],
     ),
   );
-  const candidates = loaded.value?.filter((each) => each.id !== visit.id && canMove(each));
+  const visits = loaded.isStale ? undefined : loaded.value;
+  const candidates = visits?.filter((each) => each.id !== visit.id && canMove(each));
   const other = candidates?.find(({ id }) => `${id}` === otherId);
 
   return (

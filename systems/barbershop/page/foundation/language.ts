@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast/client';
 import { createElement, Fragment, type ReactNode } from 'react';
-import { MessageCatalog, type Translations } from '../../languages/messages.ts';
+import { MessageCatalog, type Translations, withSingleStops } from '../../languages/messages.ts';
 import { translateProblem } from '../../languages/problems.ts';
 import { sourceLanguage } from '../../languages/source.ts';
 import { ObservableStore, readLocalStorage } from './store.ts';
@@ -76,7 +76,10 @@ type RichValues = Readonly<Record<string, ReactNode | ((children: ReactNode[]) =
 /** Like `t`, for a message with elements as values, or with tags such as `<link>`. */
 export function richText(message: string, values: RichValues): ReactNode {
   const parts = messageStore.value.formatOf(message).format<ReactNode>(values);
-  return createElement(Fragment, null, ...[parts].flat());
+  const children = [parts]
+    .flat()
+    .map((part) => (typeof part === 'string' ? withSingleStops(part, values) : part));
+  return createElement(Fragment, null, ...children);
 }
 
 /** Translates a problem by its code. Without a known one, its message is shown as it is. */

@@ -8,6 +8,8 @@ export interface AsyncValueState<Value> {
 }
 
 export interface AsyncValue<Value> extends AsyncValueState<Value> {
+  /** Set while `value` is still that of an earlier `load` function, such as another day's. */
+  readonly isStale: boolean;
   /** Reloads, and resolves when that has succeeded or failed. */
   readonly reloadAndWait: () => Promise<void>;
 }
@@ -17,7 +19,7 @@ export interface AsyncValue<Value> extends AsyncValueState<Value> {
  * given. The old value stays during a reload.
  */
 export function useAsyncValue<Value>(load: () => Promise<Value>, refreshMs?: number): AsyncValue<Value> {
-  const [state, setState] = useState<Omit<AsyncValueState<Value>, 'reload'>>({
+  const [state, setState] = useState<Omit<AsyncValueState<Value>, 'reload'> & { source?: typeof load }>({
     value: undefined,
     hasFailed: false,
   });
@@ -31,8 +33,8 @@ export function useAsyncValue<Value>(load: () => Promise<Value>, refreshMs?: num
       setState(next);
     };
     return load().then(
-      (value) => show({ value, hasFailed: false }),
-      () => show(({ value }) => ({ value, hasFailed: true })),
+      (value) => show({ value, hasFailed: false, source: load }),
+      () => show((earlier) => ({ ...earlier, hasFailed: true })),
     );
   }, [load]);
   const reload = useCallback(() => void reloadAndWait(), [reloadAndWait]);
@@ -42,5 +44,7 @@ export function useAsyncValue<Value>(load: () => Promise<Value>, refreshMs?: num
     const timer = setInterval(reload, refreshMs);
     return () => clearInterval(timer);
   }, [reload, refreshMs]);
-  return { ...state, reload, reloadAndWait };
+
+  const { value, hasFailed, source = load } = state;
+  return { value, hasFailed, isStale: source !== load, reload, reloadAndWait };
 }

@@ -138,7 +138,12 @@ export async function signOut(): Promise<void> {
 export async function changePassword(from: string, to: string): Promise<void> {
   // The username is read first, because another tab may notice that the session has ended and clear it.
   const { username, isRemembered = false } = sessionStore.value ?? {};
-  await authenApi.changePassword({ password: from, new_password: to }).catch(asFieldProblems);
+  await authenApi.changePassword({ password: from, new_password: to }).catch((error: unknown) => {
+    if (!(error instanceof ApiError) || error.reason !== 'wrong') return asFieldProblems(error);
+
+    const message = t('This is not your current password.');
+    throw new InvalidInput(message, [{ field: 'password', message }]);
+  });
   if (username === undefined) return;
 
   // The password has changed, whatever becomes of this.

@@ -140,9 +140,10 @@ export function BlockDetails({ block, removed }: { readonly block: Block; readon
 
 export function DaysOff({ barberId }: { readonly barberId?: number }) {
   const loaded = useAsyncValue(bookingApi.blocks);
-  const blocks = loaded.value?.filter(
-    ({ employee_id: id }) => barberId === undefined || (id ?? barberId) === barberId,
-  );
+  const { barbers } = useShop();
+  // A former barber's days off stay stored, in case they come back.
+  const listedIds = barberId === undefined ? barbers.map(({ id }) => id) : [barberId];
+  const blocks = loaded.value?.filter(({ employee_id: id }) => id === null || listedIds.includes(id));
   return (
     <section className="stack">
       <div className="heading">

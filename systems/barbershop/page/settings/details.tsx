@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { Shop } from '../../contracts/shop.ts';
+import type { Shop, ShopSettings } from '../../contracts/shop.ts';
 import { sourceLanguage } from '../../languages/source.ts';
 import {
   Checkbox,
@@ -12,9 +12,11 @@ import {
 import { navigate } from '../foundation/address.ts';
 import { currentLanguage, currentLocale, languageOptions, t } from '../foundation/language.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
-import { bookingApi } from '../session/clients.ts';
+import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop/shop.tsx';
 import { saveChange } from './collisions.tsx';
+import { currencyOf } from './currencies.ts';
+import { useEdits } from './use-edits.ts';
 
 export const browserTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -40,12 +42,17 @@ async function loadCountries(): Promise<string[]> {
   return getCountries();
 }
 
-function CountryField({ country }: { readonly country: string | undefined }) {
+function CountryField({
+  chosen,
+  choose,
+}: {
+  readonly chosen: string;
+  readonly choose: (code: string) => void;
+}) {
   const names = new Intl.DisplayNames(currentLocale(), { type: 'region' });
   const countries = (useAsyncValue(loadCountries).value ?? [])
     .map((code) => [code, names.of(code) ?? code] as const)
     .sort(([, one], [, other]) => one.localeCompare(other));
-  const [chosen, choose] = useState(country ?? '');
   return (
     <SelectField
       label={t('Country')}
@@ -67,46 +74,77 @@ const suggestedForNewShop = {
   auto_confirm: true,
 };
 
+/** The settings as the form shows them, with a value for each that a shop may have left out. */
+const fieldsOf = ({ settings, is_set_up: isSetUp, mode }: Shop): ShopSettings => ({
+  language: sourceLanguage,
+  phone_required: false,
+  verified_email_required: false,
+  rating_mails: true,
+  books_locked: !isSetUp && mode === 'managed',
+  cutoff_hours: 0,
+  ...settings,
+});
+
+async function loadSettings(): Promise<ShopSettings | undefined> {
+  const shop = await anonymousBookingApi.shop();
+  return shop.is_set_up ? fieldsOf(shop) : undefined;
+}
+
+function settingsIn(fields: FormValues): ShopSettings {
+  const { name = '', address = '', phone = '', time_zone = '', currency = '', language } = fields;
+  return {
+    name,
+    address,
+    phone,
+    country: fields.country || undefined,
+    time_zone,
+    currency,
+    language,
+    notice_minutes: Number(fields.notice_minutes),
+    horizon_days: Number(fields.horizon_days) || null,
+    upcoming_max: Number(fields.upcoming_max) || null,
+    auto_confirm: 'auto_confirm' in fields,
+    phone_required: 'phone_required' in fields,
+    verified_email_required: 'verified_email_required' in fields,
+    rating_mails: 'rating_mails' in fields,
+    books_locked: 'books_locked' in fields,
+    cutoff_hours: Number(fields.cutoff_hours),
+  };
+}
+
 export function ShopDetails() {
   const shop = useShop();
   const isNew = !shop.is_set_up && shop.barbers.length === 0;
-  // Without mail nobody could confirm an address, and so nobody could book.
-  const suggested = { ...suggestedForNewShop, verified_email_required: shop.mail !== 'off' };
-  const locksBooks = shop.settings.books_locked ?? (!shop.is_set_up && shop.mode === 'managed');
-  const settings = { ...shop.settings, ...(isNew && suggested) };
+  const suggested = {
+    ...suggestedForNewShop,
+    language: currentLanguage(),
+    // Without mail nobody could confirm an address, and so nobody could book.
+    verified_email_required: shop.mail !== 'off',
+  };
+  const edits = useEdits({ ...fieldsOf(shop), ...(isNew && suggested) }, loadSettings);
 
   async function save(fields: FormValues): Promise<void> {
-    const { name = '', address = '', phone = '', time_zone = '', currency = '' } = fields;
-    const country = fields.country || undefined;
-    const rules = {
-      notice_minutes: Number(fields.notice_minutes),
-      horizon_days: Number(fields.horizon_days) || null,
-      upcoming_max: Number(fields.upcoming_max) || null,
-      auto_confirm: 'auto_confirm' in fields,
-      phone_required: 'phone_required' in fields,
-      verified_email_required: 'verified_email_required' in fields,
-      rating_mails: 'rating_mails' in fields,
-      books_locked: 'books_locked' in fields,
-      cutoff_hours: Number(fields.cutoff_hours),
-    };
-    await saveChange((resolution) =>
-      bookingApi.saveSettings({
-        ...resolution,
-        name,
-        address,
-        phone,
-        country,
-        time_zone,
-        currency,
-        language: fields.language,
-        ...rules,
-      }),
+    await edits.save(settingsIn(fields), (merge) =>
+      saveChange(async (resolution) => bookingApi.saveSettings({ ...resolution, ...(await merge()) })),
     );
     if (isNew) navigate('/shop/services');
   }
 
   return (
     <Form send={save} savedText={t('Saved.')}>
+      <ShopFields key={edits.version} settings={edits.shown} isNew={isNew} />
+      <SubmitButton>{t('Save shop')}</SubmitButton>
+    </Form>
+  );
+}
+
+function ShopFields({ settings, isNew }: Pick<Shop, 'settings'> & { readonly isNew: boolean }) {
+  const [country, setCountry] = useState(settings.country ?? '');
+  const [chosenCurrency, chooseCurrency] = useState<string>();
+  const proposedCurrency = isNew ? currencyOf(country) : undefined;
+
+  return (
+    <>
       <FormField label={t('Shop name')} name="name" defaultValue={settings.name} />
       <FormField label={t('Address')} name="address" required={false} defaultValue={settings.address} />
       <FormField
@@ -117,11 +155,11 @@ export function ShopDetails() {
         defaultValue={settings.phone}
       />
       <div className="pair">
-        <CountryField country={settings.country} />
+        <CountryField chosen={country} choose={setCountry} />
         <SelectField
           label={t('Default language')}
           name="language"
-          defaultValue={settings.language ?? (isNew ? currentLanguage() : sourceLanguage)}
+          defaultValue={settings.language}
           options={languageOptions}
         />
       </div>
@@ -130,16 +168,16 @@ export function ShopDetails() {
         <SelectField
           label={t('Currency')}
           name="currency"
-          defaultValue={settings.currency}
+          value={chosenCurrency ?? proposedCurrency ?? settings.currency}
+          onChange={({ target }) => chooseCurrency(target.value)}
           options={currencyOptions()}
         />
       </div>
-      <Checkbox name="books_locked" defaultChecked={locksBooks}>
+      <Checkbox name="books_locked" defaultChecked={settings.books_locked}>
         {t('Only owners change finished visits of earlier days')}
       </Checkbox>
       <BookingRules settings={settings} />
-      <SubmitButton>{t('Save shop')}</SubmitButton>
-    </Form>
+    </>
   );
 }
 
@@ -197,7 +235,7 @@ function BookingRules({ settings }: Pick<Shop, 'settings'>) {
       <Checkbox name="auto_confirm" defaultChecked={settings.auto_confirm}>
         {t('Confirm bookings automatically')}
       </Checkbox>
-      <Checkbox name="rating_mails" defaultChecked={settings.rating_mails !== false}>
+      <Checkbox name="rating_mails" defaultChecked={settings.rating_mails}>
         {t('Ask for a rating by mail after each visit')}
       </Checkbox>
     </>

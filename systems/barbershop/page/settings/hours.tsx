@@ -1,5 +1,6 @@
 import { Info } from 'luxon';
-import { useCallback } from 'react';
+import { Fragment, useCallback } from 'react';
+import type { WorkingHoursConfig } from '../../contracts/hours.ts';
 import { ActionButton, ConfirmButton, CopyField } from '../controls/actions.tsx';
 import { Form, FormField, type FormValues, PriceField, SubmitButton } from '../controls/form.tsx';
 import { Link } from '../controls/link.tsx';
@@ -15,9 +16,10 @@ import { DaysOff } from './blocks.tsx';
 import { saveChange } from './collisions.tsx';
 import { DayField } from './day-field.tsx';
 import { browserTimeZone, TimeZoneField } from './details.tsx';
-import { OtherHours } from './other-hours.tsx';
+import { loadHours, OtherHours } from './other-hours.tsx';
 import { PrivateCalendars } from './private-calendars.tsx';
 import { hoursExample, rangesText, readTypedRanges } from './typed-ranges.ts';
+import { useEdits } from './use-edits.ts';
 
 const days = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 
@@ -35,7 +37,7 @@ export function HoursPage({ barberId, session }: { readonly barberId: number; re
           <b>{person && `${person.first_name} ${person.last_name}. `}</b>
           {t(hoursExample)}
         </p>
-        <HoursForm barberId={barberId} />
+        <HoursForm key={barberId} barberId={barberId} />
       </div>
       <OtherHours barberId={barberId} />
       <DaysOff barberId={barberId} />
@@ -45,20 +47,41 @@ export function HoursPage({ barberId, session }: { readonly barberId: number; re
   );
 }
 
+/** What the form edits: each weekday, and not the hours of single dates. */
+const fieldsOf = ({ time_zone, slot_minutes, price, week }: WorkingHoursConfig): WorkingHoursConfig => ({
+  time_zone,
+  slot_minutes,
+  price,
+  week: Object.fromEntries(days.map((day) => [day, week[day] ?? []])),
+});
+
 function HoursForm({ barberId }: { readonly barberId: number }) {
   const { barbers, services, settings, is_set_up: isSetUp } = useShop();
   const stored = barbers.find(({ id }) => id === barberId)?.hours;
-  const zone = stored?.time_zone ?? (isSetUp ? settings.time_zone : browserTimeZone);
-  const suggestionFor = (day: string): string => (day === 'sat' || day === 'sun' ? '' : '09:00-17:00');
+  const suggested: WorkingHoursConfig = {
+    time_zone: isSetUp ? settings.time_zone : browserTimeZone,
+    slot_minutes: 30,
+    price: services[0]?.price ?? 0,
+    week: Object.fromEntries(days.slice(0, 5).map((day) => [day, [['09:00', '17:00']]])),
+  };
+  const edits = useEdits(fieldsOf(stored ?? suggested), () =>
+    loadHours(barberId).then((hours) => hours && fieldsOf(hours)),
+  );
+  const { shown } = edits;
+  const zone = shown.time_zone;
 
   function save(fields: FormValues): Promise<void> {
-    const hours = {
+    const edited = {
       time_zone: fields.time_zone ?? zone,
       slot_minutes: Number(fields.slot_minutes),
-      price: 'price' in fields ? readTypedPrice(fields.price) : (stored?.price ?? services[0]?.price ?? 0),
+      price: 'price' in fields ? readTypedPrice(fields.price) : shown.price,
       week: Object.fromEntries(days.map((day) => [day, readTypedRanges(`hours.week.${day}`, fields)])),
     };
-    return saveChange((resolution) => bookingApi.saveHours({ ...resolution, id: barberId, hours }));
+    return edits.save(edited, (merge) =>
+      saveChange(async (resolution) =>
+        bookingApi.saveHours({ ...resolution, id: barberId, hours: await merge() }),
+      ),
+    );
   }
 
   return (
@@ -66,31 +89,33 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
       {stored === undefined && (
         <p className="banner">{t('These are a suggestion. Nothing can be booked until you save.')}</p>
       )}
-      {days.map((day, index) => (
-        <DayField
-          key={day}
-          label={Info.weekdays()[index] ?? day}
-          name={`hours.week.${day}`}
-          initial={stored ? rangesText(stored.week[day] ?? []) : suggestionFor(day)}
+      <Fragment key={edits.version}>
+        {days.map((day, index) => (
+          <DayField
+            key={day}
+            label={Info.weekdays()[index] ?? day}
+            name={`hours.week.${day}`}
+            initial={rangesText(shown.week[day] ?? [])}
+          />
+        ))}
+        {(!isSetUp || zone !== settings.time_zone) && <TimeZoneField zone={zone} />}
+        <FormField
+          label={t('Interval')}
+          name="slot_minutes"
+          type="number"
+          min={1}
+          max={1440}
+          defaultValue={shown.slot_minutes}
+          hint={t('Minutes between the times that are offered.')}
         />
-      ))}
-      {(!isSetUp || zone !== settings.time_zone) && <TimeZoneField zone={zone} />}
-      <FormField
-        label={t('Interval')}
-        name="slot_minutes"
-        type="number"
-        min={1}
-        max={1440}
-        defaultValue={stored?.slot_minutes ?? 30}
-        hint={t('Minutes between the times that are offered.')}
-      />
-      {services.length === 0 && (
-        <PriceField
-          currency={settings.currency}
-          defaultValue={stored?.price}
-          hint={t('It applies until the shop lists services.')}
-        />
-      )}
+        {services.length === 0 && (
+          <PriceField
+            currency={settings.currency}
+            defaultValue={stored && shown.price}
+            hint={t('It applies until the shop lists services.')}
+          />
+        )}
+      </Fragment>
       <SubmitButton>{t('Save working hours')}</SubmitButton>
     </Form>
   );

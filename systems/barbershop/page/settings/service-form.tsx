@@ -6,9 +6,10 @@ import { translatable } from '../../languages/source.ts';
 import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../controls/form.tsx';
 import { t } from '../foundation/language.ts';
 import { readTypedPrice } from '../foundation/typed-price.ts';
-import { bookingApi } from '../session/clients.ts';
+import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop/shop.tsx';
 import { saveChange } from './collisions.tsx';
+import { useEdits } from './use-edits.ts';
 
 interface ServiceFormProps {
   readonly service?: Service;
@@ -16,24 +17,66 @@ interface ServiceFormProps {
   readonly saved: () => void;
 }
 
-export function ServiceForm({ service, staff, saved }: ServiceFormProps) {
+type BarberTerms = Service['barber_terms'][number];
+
+/** What the form edits. Each barber's terms are a field of their own, by the barber's id. */
+type ServiceFields = Omit<Parameters<typeof bookingApi.saveService>[0], 'barber_terms'> & {
+  readonly terms: Readonly<Record<number, BarberTerms>>;
+};
+
+function fieldsOf(
+  { barber_terms: own, ...service }: Service,
+  staff: readonly StaffMember[],
+): ServiceFields {
+  const usual = staff.map(({ id }) => ({ employee_id: id, minutes: null, price: null }));
+  return { ...service, terms: byBarber([...usual, ...own]) };
+}
+
+const byBarber = (terms: readonly BarberTerms[]): ServiceFields['terms'] =>
+  Object.fromEntries(terms.map((each) => [each.employee_id, each]));
+
+function serviceIn(fields: FormValues, staff: readonly StaffMember[], isForAll: boolean): ServiceFields {
+  return {
+    name: fields.name ?? '',
+    description: fields.description,
+    group: fields.group,
+    colour: serviceColours.find((colour) => colour === fields.colour),
+    terms: byBarber(staff.map(({ id }) => barberTermsIn(fields, id))),
+    minutes: Number(fields.minutes),
+    cleanup_minutes: Number(fields.cleanup_minutes),
+    price: readTypedPrice(fields.price),
+    barber_ids: isForAll ? null : staff.map(({ id }) => id).filter((id) => id in fields),
+  };
+}
+
+function useServiceEdits(service: Service | undefined, staff: readonly StaffMember[]) {
+  const tickedIds = staff.map(({ id }) => id).filter((id) => service?.barber_ids?.includes(id));
+  const shown = service && fieldsOf({ ...service, barber_ids: service.barber_ids && tickedIds }, staff);
+
+  return useEdits(shown, async () => {
+    const stored = (await anonymousBookingApi.shop()).services.find(({ id }) => id === service?.id);
+    return stored && fieldsOf(stored, staff);
+  });
+}
+
+export function ServiceForm({ service: present, staff, saved }: ServiceFormProps) {
   const { settings } = useShop();
+  const [service] = useState(present);
   const [isForAll, setForAll] = useState(service?.barber_ids == null);
+  const edits = useServiceEdits(service, staff);
 
   async function save(fields: FormValues): Promise<void> {
-    const given = {
-      id: service?.id,
-      name: fields.name ?? '',
-      description: fields.description,
-      group: fields.group,
-      colour: serviceColours.find((colour) => colour === fields.colour),
-      barber_terms: staff.map(({ id }) => barberTermsIn(fields, id)),
-      minutes: Number(fields.minutes),
-      cleanup_minutes: Number(fields.cleanup_minutes),
-      price: readTypedPrice(fields.price),
-      barber_ids: isForAll ? null : staff.map(({ id }) => id).filter((id) => id in fields),
-    };
-    await saveChange((resolution) => bookingApi.saveService({ ...resolution, ...given }));
+    await edits.save(serviceIn(fields, staff, isForAll), (merge) =>
+      saveChange(async (resolution) => {
+        const { terms, ...merged } = await merge();
+        return bookingApi.saveService({
+          ...resolution,
+          ...merged,
+          id: service?.id,
+          barber_terms: Object.values(terms),
+        });
+      }),
+    );
     saved();
   }
 
@@ -179,7 +222,7 @@ function BarberTermsFields({
   );
 }
 
-function barberTermsIn(fields: FormValues, barberId: number): Service['barber_terms'][number] {
+function barberTermsIn(fields: FormValues, barberId: number): BarberTerms {
   const priceField = `price-${barberId}`;
   return {
     employee_id: barberId,

@@ -3,7 +3,7 @@ import { ActionButton, ConfirmButton, DialogButton } from '../controls/actions.t
 import { EmptyStateNotice, LoadingPlaceholder } from '../controls/notice.tsx';
 import { t } from '../foundation/language.ts';
 import { useAsyncValue } from '../foundation/use-loaded.ts';
-import { authenApi, bookingApi } from '../session/clients.ts';
+import { anonymousBookingApi, authenApi, bookingApi } from '../session/clients.ts';
 import { reloadShop, useShop } from '../shop/shop.tsx';
 import { moneyText } from '../shop/shop-format.ts';
 import { saveChange } from './collisions.tsx';
@@ -48,9 +48,7 @@ export function ShopServices() {
               </small>
             </p>
             <div className="buttons">
-              {index > 0 && (
-                <ActionButton run={() => moveUp(services, service)}>{t('Move up')}</ActionButton>
-              )}
+              {index > 0 && <ActionButton run={() => moveUp(service.id)}>{t('Move up')}</ActionButton>}
               <DialogButton label={t('Edit')} title={service.name}>
                 {(close) => <ServiceForm service={service} staff={staff} saved={close} />}
               </DialogButton>
@@ -76,9 +74,11 @@ const durationText = ({ minutes, cleanup_minutes: cleanup }: Service): string =>
     ? t('{minutes} min + {cleanup} min clean-up', { minutes, cleanup })
     : t('{minutes} min', { minutes });
 
-function moveUp(services: readonly Service[], service: Service): Promise<void> {
-  const ordered = services
-    .filter((each) => each !== service)
-    .toSpliced(services.indexOf(service) - 1, 0, service);
-  return bookingApi.orderServices({ ids: ordered.map(({ id }) => id) }).then(reloadShop);
+/** Moves the service within the list as it is stored now. */
+async function moveUp(id: number): Promise<void> {
+  const ids = (await anonymousBookingApi.shop()).services.map((each) => each.id);
+  const index = ids.indexOf(id);
+  if (index > 0)
+    await bookingApi.orderServices({ ids: ids.toSpliced(index, 1).toSpliced(index - 1, 0, id) });
+  await reloadShop();
 }

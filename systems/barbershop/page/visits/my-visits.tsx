@@ -23,10 +23,18 @@ export function MyVisitsPage() {
       {visits === undefined && <LoadingPlaceholder loaded={loaded} />}
       {visits?.length === 0 && <EmptyStateNotice>{t('You have no appointments.')}</EmptyStateNotice>}
       <ul className="rows">
-        {waiting.map(({ id, date, customer }) => (
+        {waiting.map(({ id, date, customer, is_closed: isClosed }) => (
           <li key={`waiting ${id}`}>
             <div className="summary">
               <p>{t('You are on the waiting list for {day}.', { day: dayText(date) })}</p>
+              {isClosed && (
+                <p>
+                  {t(
+                    'No times are offered on {day} any more. You keep your place on the list, in case that changes.',
+                    { day: dayText(date) },
+                  )}
+                </p>
+              )}
               <p>{t('For {name}', { name: customer })}</p>
             </div>
             <ActionButton run={() => bookingApi.leaveWaitingList({ id }).finally(loaded.reload)}>

@@ -1,6 +1,7 @@
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import type { Access, Visit } from '../../contracts/visits.ts';
 import { AddToCalendar } from '../booking/add-to-calendar.tsx';
+import { cutoffText, isPastCutoff } from '../booking/cutoff.ts';
 import { RememberDevice } from '../booking/regular.tsx';
 import { VisitTicket } from '../booking/ticket.tsx';
 import { ActionButton, ConfirmButton } from '../controls/actions.tsx';
@@ -75,6 +76,9 @@ export function VisitPage({ id, token }: Access) {
         </p>
       )}
       <VisitTicket visit={visit} />
+      {isHeld && isPastCutoff(visit.starts_at) && (
+        <p className="banner doubtful">{cutoffText(visit.starts_at)}</p>
+      )}
       {isHeld && (
         <div className="buttons">
           <ActionButton className="main" run={() => api.accept(access).finally(changed)}>

@@ -28,13 +28,19 @@ export function WaitingPage({ id, token }: Access) {
       </EndPage>
     );
 
+  const day = dayText(entry.date);
   return (
     <StatusCard
       icon="clock"
       title={entry.is_confirmed ? t('You are on the waiting list') : t('Join the waiting list')}
-      lead={t('If a time becomes free on {day} and it is your turn, we mail you an offer.', {
-        day: dayText(entry.date),
-      })}
+      lead={
+        entry.is_closed
+          ? t(
+              'No times are offered on {day} any more. You keep your place on the list, in case that changes.',
+              { day },
+            )
+          : t('If a time becomes free on {day} and it is your turn, we mail you an offer.', { day })
+      }
     >
       <b>{t('For {name}', { name: entry.customer })}</b>
       <div className="buttons">

@@ -1,4 +1,4 @@
-import { beginPurchase, endPurchase, pendingOf } from './pending.js';
+import { beginPurchase, endPurchase, pendingOf, repeatPurchase } from './pending.js';
 
 const refreshMs = 2_000;
 const reconnectMs = 10_000;
@@ -7,7 +7,7 @@ const requestMs = 15_000;
 const boughtMax = 10;
 const fewLeft = 10;
 const purchasesKey = 'toystore.orders';
-/** These decide a purchase. Another status, such as 503, says nothing of an earlier attempt. */
+/** These decide a purchase. A 503 decides only its own attempt, and says nothing of an earlier one. */
 const finalStatuses = [200, 400, 404, 409];
 
 const lost = 'The connection is lost. Trying again; prices and stock may be old.';
@@ -208,27 +208,31 @@ async function buy(name, card) {
   card.querySelector('.pending')?.remove();
   showButton(card);
   showStatus(card, 'Buying…');
-  const purchase = pending ?? beginPurchase(name, quantity);
+  const purchase = pending === undefined ? beginPurchase(name, quantity) : repeatPurchase(pending);
   const result = await request('orders', {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'idempotency-key': purchase.key },
     body: JSON.stringify({ name, quantity }),
   });
 
-  if (result.isDefinite) endPurchase(purchase);
+  // Another tab may have repeated the purchase meanwhile, or even settled it.
+  const stored = pendingOf(name);
+  const isOnlyAttempt = stored?.key === purchase.key && !stored.isRepeated && !purchase.isRepeated;
+  const isDefinite = result.isDefinite || (result.status === 503 && isOnlyAttempt);
+  if (isDefinite) endPurchase(purchase);
   delete card.dataset.busy;
   showButton(card);
   showPending(card, name);
-  showOutcome(card, purchase, result, pending !== undefined);
+  showOutcome(card, purchase, { ...result, isDefinite });
 }
 
-function showOutcome(card, { key, name, quantity }, { status, isDefinite, data, why }, isRepeat) {
+function showOutcome(card, { key, name, quantity }, { status, isDefinite, data, why }) {
   if (data !== undefined) {
     showStatus(card, `Bought: order ${data.order_number}.`);
     addPurchase({ number: data.order_number, name, quantity });
   } else if (!isDefinite && pendingOf(name)?.key !== key) {
     showStatus(card, endedElsewhere);
-  } else if (isRepeat && status === 503) {
+  } else if (!isDefinite && status === 503) {
     // The shop's message says that nothing was done, which is true only of this attempt.
     showStatus(card, 'The shop is unavailable. Your earlier attempt may have succeeded.', true);
   } else {
@@ -252,8 +256,9 @@ function storedPurchases() {
 }
 
 function addPurchase(purchase) {
+  // One more is kept than shown, which tells that the list leaves some out.
   const earlier = purchases.filter(({ number }) => number !== purchase.number);
-  purchases = [purchase, ...earlier].slice(0, boughtMax);
+  purchases = [purchase, ...earlier].slice(0, boughtMax + 1);
   showPurchases();
   try {
     localStorage.setItem(purchasesKey, JSON.stringify(purchases));
@@ -263,7 +268,7 @@ function addPurchase(purchase) {
 }
 
 function showPurchases() {
-  const lines = purchases.map(({ number, name, quantity }) => {
+  const lines = purchases.slice(0, boughtMax).map(({ number, name, quantity }) => {
     const line = document.createElement('li');
     for (const text of [`${quantity} × ${name}`, `order ${number}`]) {
       line.append(Object.assign(document.createElement('span'), { textContent: text }));
@@ -271,6 +276,7 @@ function showPurchases() {
     return line;
   });
   byId('bought').replaceChildren(...lines);
+  byId('older-bought').hidden = purchases.length <= boughtMax;
   byId('none-bought').hidden = lines.length > 0;
 }
 
@@ -281,8 +287,8 @@ async function lookUp(event) {
     found.textContent = text;
     found.classList.toggle('bad', isBad);
   };
-  const number = byId('number').value.trim();
-  if (!/^\d+$/.test(number)) {
+  const [, number] = /^(?:order)?\s*#?(\d+)\.?$/i.exec(byId('number').value.trim()) ?? [];
+  if (number === undefined) {
     show('Type the number of an order, such as 12.', true);
     return;
   }

@@ -14,8 +14,12 @@ export function pendingOf(name) {
   return [...storedPending(), ...unstored].find((purchase) => purchase.name === name);
 }
 
-export function beginPurchase(name, quantity) {
-  const purchase = { key: newKey(), name, quantity };
+export const beginPurchase = (name, quantity) => store({ key: newKey(), name, quantity });
+
+/** Notes a further attempt, after which a 503 no longer settles the purchase in any tab. */
+export const repeatPurchase = (purchase) => store({ ...purchase, isRepeated: true });
+
+function store(purchase) {
   try {
     localStorage.setItem(itemPrefix + purchase.key, JSON.stringify(purchase));
   } catch {

@@ -3,10 +3,9 @@ import { isGuest } from '../../../contracts/states.ts';
 import type { BookingRequest } from '../../../contracts/visits.ts';
 import { chatMemberLockKeys } from '../../../deletion/wire.ts';
 import { enforce, notFoundError } from '../../../responses.ts';
-import { acceptHold, requestKeyOf } from '../../actions/book.ts';
+import { acceptHold, releaseHolds, requestKeyOf } from '../../actions/book.ts';
 import { checkConfirmationCode } from '../../actions/codes.ts';
 import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
-import { dropHold } from '../../actions/holds.ts';
 import { fetchRoster } from '../../actions/roster.ts';
 import { type Appointment, isHold } from '../../core/appointment.ts';
 import { findAppointment, findByRequestKey } from '../../store/appointments.ts';
@@ -18,10 +17,7 @@ import { requireSameOrigin, setDeviceCookie } from './regulars.ts';
 /** What the browser that has asked for a time can do without the mailed link. */
 export const holdHandlers = {
   releaseHold: (request, { database }) =>
-    database.transaction().execute(async (tx) => {
-      const held = await findRequested(tx, request);
-      if (isHold(held)) await dropHold(tx, held);
-    }),
+    database.transaction().execute((tx) => releaseHolds(tx, [request])),
 
   async holdStatus({ request }, context) {
     const appointment = await findRequested(context.database, request);

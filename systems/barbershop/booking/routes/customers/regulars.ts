@@ -6,7 +6,7 @@ import { mailDeliveryOf, publicOriginOf } from '../../../mail/settings.ts';
 import { enforce, notFoundError, permissionDeniedError, refusalError } from '../../../responses.ts';
 import { type Admission, admitRegular } from '../../actions/admission.ts';
 import { requireNotBlocked } from '../../actions/block.ts';
-import { bookOnline, placeOnline, requestKeyOf } from '../../actions/book.ts';
+import { bookOnline, placeOnline, releaseHolds, requestKeyOf } from '../../actions/book.ts';
 import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
 import { verifyGuest } from '../../actions/merge.ts';
 import { fetchRoster } from '../../actions/roster.ts';
@@ -88,7 +88,7 @@ export const regularHandlers = {
     return shownVisit(database, appointment, await fetchRoster(context));
   },
 
-  async reserveAsRegular(input, context) {
+  async reserveAsRegular({ replaces, ...input }, context) {
     const { guard, request, config } = context;
     const roster = await fetchRoster(context);
     if (mailDeliveryOf(config, roster.is_demo) === 'off') throw mailIsOffError();
@@ -101,6 +101,7 @@ export const regularHandlers = {
       const earlier = await findByRequestKey(tx, requestKey);
       if (earlier !== undefined) return shownVisit(tx, earlier, roster);
 
+      await releaseHolds(tx, replaces);
       const admit: Admission = () => admitRegular(tx, guest, input, context);
       const order = enforce(newOrder(await readCatalog(tx, roster), input));
       const placement = await placeOnline(tx, order, Date.parse(input.starts_at), context);

@@ -4,7 +4,8 @@ import { chatMemberLockKeys } from '../../../deletion/wire.ts';
 import { digestOf } from '../../../quotas.ts';
 import { enforce, notFoundError, refusalError } from '../../../responses.ts';
 import { type CustomerContext, prepareAdmission } from '../../actions/admission.ts';
-import { acceptHold, bookOnline, placeOnline, requestKeyOf } from '../../actions/book.ts';
+import { acceptHold, bookOnline, placeOnline, releaseHolds, requestKeyOf } from '../../actions/book.ts';
+import { idsOnClosedDays } from '../../actions/closed-days.ts';
 import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
 import { eraseGuests } from '../../actions/erase.ts';
 import { cancelOnline } from '../../actions/lifecycle.ts';
@@ -25,7 +26,7 @@ import { namedEntry, shownRelative, shownVisit, shownVisits } from '../../views.
 
 /** What customers do, signed in or with the link from a mail. */
 export const customerHandlers = {
-  async reserve(input, context) {
+  async reserve({ replaces, ...input }, context) {
     const { guard, user } = context;
     const startsAtMs = Date.parse(input.starts_at);
     const requestKey = requestKeyOf(input, user?.id);
@@ -36,6 +37,7 @@ export const customerHandlers = {
       const earlier = await findByRequestKey(tx, requestKey);
       if (earlier !== undefined) return shownVisit(tx, earlier, roster);
 
+      await releaseHolds(tx, replaces);
       const order = enforce(newOrder(await readCatalog(tx, roster), input));
       const placement = await placeOnline(tx, order, startsAtMs, context);
       const booked = await bookOnline(
@@ -55,9 +57,11 @@ export const customerHandlers = {
       (rows) => rows.flatMap(chatMemberLockKeys),
     );
     const waiting = (await entriesOf(database, customerIds)).filter((entry) => entry.offer_id === null);
+    const roster = await fetchRoster(context);
+    const closedIds = await idsOnClosedDays(database, waiting, roster);
     return {
-      visits: await shownVisits(database, appointments, await fetchRoster(context)),
-      waiting: await Promise.all(waiting.map((entry) => namedEntry(database, entry))),
+      visits: await shownVisits(database, appointments, roster),
+      waiting: await Promise.all(waiting.map((entry) => namedEntry(database, entry, closedIds))),
     };
   },
 

@@ -4,6 +4,7 @@ import { mailDeliveryOf } from '../../../mail/settings.ts';
 import { digestOf } from '../../../quotas.ts';
 import { notFoundError } from '../../../responses.ts';
 import { type CustomerContext, prepareAdmission } from '../../actions/admission.ts';
+import { idsOnClosedDays } from '../../actions/closed-days.ts';
 import type { BookingHandlers } from '../../actions/context.ts';
 import { fetchRoster } from '../../actions/roster.ts';
 import { confirmEntry, enterWaitingList, removeEntry } from '../../actions/waiting-list.ts';
@@ -25,8 +26,15 @@ export const waitingListHandlers = {
     return shownEntry(entry);
   },
 
-  waitingEntry: async (access, context) =>
-    namedEntry(context.database, await requireOwn(context.database, access, context)),
+  async waitingEntry(access, context) {
+    const { database } = context;
+    const entry = await requireOwn(database, access, context);
+    return namedEntry(
+      database,
+      entry,
+      await idsOnClosedDays(database, [entry], await fetchRoster(context)),
+    );
+  },
 
   confirmWaiting: (access, context) =>
     context.database

@@ -8,7 +8,7 @@ import {
   importFields,
 } from '../../../contracts/transfer.ts';
 import type { Table, TableRow } from '../formats/table.ts';
-import { fieldOfHeading, isOwnExport, repeatableFields, suggestFields } from './headings.ts';
+import { fieldOfHeading, isOwnExport, phoneKindOf, repeatableFields, suggestFields } from './headings.ts';
 
 /** The meaning of a table's columns, by their headings or the owner's choice. */
 export class Columns {
@@ -35,7 +35,7 @@ export class Columns {
     }
 
     // A record has one phone and one address, for which "Mobile" comes before "Business phone".
-    const rankOf = (index: number): number => (fieldOfHeading(headings[index] ?? '') ? 0 : 1);
+    const rankOf = (index: number): number => contactRankOf(headings[index] ?? '');
     for (const field of ['phone', 'email'] as const)
       this.#indexes.get(field)?.sort((one, other) => rankOf(one) - rankOf(other));
   }
@@ -103,4 +103,10 @@ function samplesOf(rows: readonly TableRow[]): string[][] {
     }
   }
   return columns.map((samples) => [...samples]);
+}
+
+const contactRanks = { mobile: 0, plain: 1, landline: 2, qualified: 3 } as const;
+
+function contactRankOf(heading: string): number {
+  return contactRanks[phoneKindOf(heading) ?? (fieldOfHeading(heading) ? 'plain' : 'qualified')];
 }

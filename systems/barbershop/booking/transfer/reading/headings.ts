@@ -10,7 +10,7 @@ const evidentFieldOf = vocabulary<Exclude<ImportField, 'customer_note'>>({
   email: `email address, email value, mail, customer email, client email, E-Mail-Adresse, correo,
     correo electrónico, courriel, adresse e-mail`,
   phone: `phone number, phone value, telephone, tel, mobile, mobile number, mobile phone, cell phone,
-    home phone, customer phone, client phone, Telefon, Telefonnummer, Tel.-Nr., Festnetz, Handy,
+    SMS number, landline, land line, home phone, customer phone, client phone, Telefon, Telefonnummer, Tel.-Nr., Festnetz, Handy,
     Handynummer, Mobil, Mobiltelefon, teléfono, móvil, portable, telefone, telemóvel, celular`,
   customer_number: 'customer id, client id, Kundennummer, Kunden-Nr., Kd.-Nr.',
   email_unconfirmed: '',
@@ -56,6 +56,13 @@ const likelyFieldOf = vocabulary({
   price: 'net sales, cost, Betrag, importe, montant, valor',
   cancelled: `cancelled date, canceled date, date cancelled, date canceled, cancellation date, cancelled at,
     canceled at, storniert am`,
+});
+
+/** What a heading says about the numbers in its column. */
+export const phoneKindOf = vocabulary({
+  mobile: `mobile number, mobile phone, cell, cell phone, SMS number, Handy, Handynummer, Mobil, Mobiltelefon,
+    Mobilnummer, móvil, portable, téléphone portable, telemóvel, celular`,
+  landline: 'land line, home phone, Festnetz',
 });
 
 const contactFields: readonly ImportField[] = ['email', 'phone'];
