@@ -62,6 +62,8 @@ async function setUp({ owner, served }) {
   await owner.submit({ Password: password }, 'Create account');
   await owner.choose('Time zone', zone);
   await owner.choose('Country', 'GB');
+  expect(await owner.page.getByLabel('Currency').inputValue()).toBe('GBP');
+  await owner.choose('Currency', 'EUR');
   await owner.inspect('details', 'Step 1 of 3');
   await owner.submit(
     { 'Shop name': "Marchetti's", Address: '12 Harbour Street', Phone: '555 0100' },
