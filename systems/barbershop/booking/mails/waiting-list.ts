@@ -66,7 +66,7 @@ export async function composeDayClosedMail(
     to: customer.email,
     subject: `${t('Closed')}: ${day}`,
     paragraphs: [
-      t('No times are offered on {day} any more. You keep your place on the list, in case that changes.', {
+      t('No times are offered on {day} now. You keep your place, in case that changes.', {
         day,
       }),
       t('For {name}', { name: customer.name }),

@@ -29,10 +29,9 @@ export function MyVisitsPage() {
               <p>{t('You are on the waiting list for {day}.', { day: dayText(date) })}</p>
               {isClosed && (
                 <p>
-                  {t(
-                    'No times are offered on {day} any more. You keep your place on the list, in case that changes.',
-                    { day: dayText(date) },
-                  )}
+                  {t('No times are offered on {day} now. You keep your place, in case that changes.', {
+                    day: dayText(date),
+                  })}
                 </p>
               )}
               <p>{t('For {name}', { name: customer })}</p>

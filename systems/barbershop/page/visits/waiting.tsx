@@ -35,10 +35,7 @@ export function WaitingPage({ id, token }: Access) {
       title={entry.is_confirmed ? t('You are on the waiting list') : t('Join the waiting list')}
       lead={
         entry.is_closed
-          ? t(
-              'No times are offered on {day} any more. You keep your place on the list, in case that changes.',
-              { day },
-            )
+          ? t('No times are offered on {day} now. You keep your place, in case that changes.', { day })
           : t('If a time becomes free on {day} and it is your turn, we mail you an offer.', { day })
       }
     >
