@@ -224,7 +224,7 @@ describe('the experiments', () => {
     await page.getByText(/endpoint=\/call-echo status=ok/).waitFor();
     expect(await step(2)).toMatch(/HTTP: 503 .*timed out.* gRPC: 503 .*timed out.* check: 200/);
     await textOf('Messages').toMatch(/echo-a-1 now waits 3 s.*gives up waiting for echo-a/s);
-    await textOf('Messages').not.toMatch(/to echo-a-\d\. It never arrived/);
+    await textOf('Messages').not.toMatch(/never arrived at echo-a-\d/);
     expect(await page.locator('.caption').innerText()).toMatch(/^Present/);
     await unfoldedMessages().toMatch(/responds 503.*echo-a-\d still finishes a call/s);
     await textOf('Messages').not.toMatch(/echo-a-\d responds/);

@@ -15,6 +15,7 @@ export class DrillEventFeed {
   readonly #options: DrillEventFeedOptions;
   #events: DrillEvent[] = [];
   readonly #closing = new AbortController();
+  #running: string | undefined;
   #pause: Timer | undefined;
 
   constructor(options: DrillEventFeedOptions) {
@@ -23,6 +24,11 @@ export class DrillEventFeed {
 
   get events(): readonly DrillEvent[] {
     return this.#events;
+  }
+
+  /** The drill that runs now, such as `kill of echo`. The drill of the experiments has no events here. */
+  get running(): string | undefined {
+    return this.#running;
   }
 
   /** Follows the drills until it is closed, and reconnects whenever the connection ends. */
@@ -45,6 +51,8 @@ export class DrillEventFeed {
     for await (const event of this.#options.platform.drillEvents(this.#closing.signal)) {
       const isAll = isFirst || event.type === 'begun';
       isFirst = false;
+      if (event.type === 'begun') this.#running = `${event.drill} of ${event.system}`;
+      if (event.type === 'verdict' || event.type === 'abandoned') this.#running = undefined;
       this.#events = [...(isAll ? [] : this.#events), event].slice(-limits.drillEventsMax);
       this.#options.onEvent({ isAll, events: [event] });
     }

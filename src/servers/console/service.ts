@@ -77,7 +77,7 @@ export function consoleService(): ServiceDefinition {
       addApiFormRequestRoute(app, instanceClient, audit);
       addPageRoutes(app);
       const parts = { platform, control, poller, audit, log, onDrain, hasToken, clusterKey: place.key };
-      addFrontPageRoutes(app, frontPage && { ...frontPage, ...parts });
+      addFrontPageRoutes(app, frontPage && { ...frontPage, ...parts, drills });
 
       poller.start();
       drills.follow();

@@ -38,4 +38,7 @@ it('the span of an attempt records the skipped instances and the error', () => {
     },
     error: 'a-2 refused the connection.',
   });
+
+  const toLeader = traceSpanOfAttempt({ ...attempt, service: 'a-2', by: 'p2c' }, place);
+  expect(Object.keys(toLeader.attributes)).not.toContain('holdfast.chosen_by');
 });

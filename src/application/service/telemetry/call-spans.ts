@@ -34,6 +34,8 @@ export function traceSpanOfCall(call: CallEnded, place: Place & { readonly spanI
 export function traceSpanOfAttempt(attempt: AttemptEnded, { traceId, parent, offsetMs }: Place): Span {
   const { service, instance, host, port, operation, by, passedOver, endedAtMs, latencyMs } = attempt;
   const { result, error, spanId } = attempt;
+  // A call to one named instance, such as a leader, leaves the balancer nothing to choose.
+  const isAddressed = service === instance;
   const passed = passedOver?.map((each) => `${each.instance} (${each.why})`).join(', ');
   return {
     traceId,
@@ -50,7 +52,7 @@ export function traceSpanOfAttempt(attempt: AttemptEnded, { traceId, parent, off
       'holdfast.upstream': service,
       'holdfast.instance': instance,
       'holdfast.attempt': attempt.attempt,
-      'holdfast.chosen_by': by,
+      ...(isAddressed ? {} : { 'holdfast.chosen_by': by }),
       ...(passed === undefined ? {} : { 'holdfast.passed_over': passed }),
       'holdfast.result': result,
       ...(result === 'ok' ? {} : { 'error.type': error?.code ?? result }),

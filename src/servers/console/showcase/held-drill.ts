@@ -15,6 +15,10 @@ import { limits as consoleLimits } from '../limits.ts';
 import type { ConsoleBackend } from '../platform.ts';
 import type { SupervisorControlAddress } from '../settings.ts';
 import { limits } from './limits.ts';
+import { describeFault } from './process-faults.ts';
+
+/** The drill could not begin, so the action has broken nothing. */
+export class DrillRefusedError extends HoldfastError {}
 
 /** One open experiment. */
 export interface DrillParticipant {
@@ -31,6 +35,9 @@ export interface DrillParticipant {
 export class HeldDrill {
   readonly #control: SupervisorControlAddress;
   readonly #platform: ConsoleBackend;
+  readonly #annotate: (event: DrillEvent) => void;
+  /** The faults in force, each as a phrase: `kvs-3 is cut off from kvs-1`. */
+  #phrases = new Set<string>();
   readonly #plans = new Map<DrillParticipant, FaultPlan>();
   #isHeld = false;
   /** The number of running actions, each of which may be about to break something. */
@@ -38,9 +45,14 @@ export class HeldDrill {
   /** Beginning and ending the drill take turns. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(control: SupervisorControlAddress, platform: ConsoleBackend) {
+  constructor(
+    control: SupervisorControlAddress,
+    platform: ConsoleBackend,
+    annotate: (event: DrillEvent) => void,
+  ) {
     this.#control = control;
     this.#platform = platform;
+    this.#annotate = annotate;
   }
 
   planOf(participant: DrillParticipant): FaultPlan {
@@ -86,6 +98,23 @@ export class HeldDrill {
       merged[instance] = [...(merged[instance] ?? []), ...faults];
     }
     await this.#post(controlServerPaths.drillFaults, merged);
+
+    const { processes } = await this.#platform.processes();
+    const phrases = Object.entries(merged).flatMap(([instance, faults]) =>
+      faults.map((fault) => `${instance} ${describeFault(fault, processes)}`),
+    );
+    this.#noteFaults(new Set(phrases));
+  }
+
+  /** Puts the faults that have begun or ended among the events of the console's Overview. */
+  #noteFaults(phrases: Set<string>): void {
+    const atMs = Date.now();
+    const begun = [...phrases.difference(this.#phrases)].join('; ');
+    const ended = [...this.#phrases.difference(phrases)].join('; ');
+    this.#phrases = phrases;
+
+    if (begun !== '') this.#annotate({ type: 'broken', atMs, text: `${begun}, by an experiment` });
+    if (ended !== '') this.#annotate({ type: 'healed', atMs, text: `Healed: ${ended}` });
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
@@ -101,7 +130,8 @@ export class HeldDrill {
         try {
           await this.#begin(system);
         } catch (error) {
-          if (!(error instanceof HoldfastError) || performance.now() > endMs) throw error;
+          if (!(error instanceof HoldfastError)) throw error;
+          if (performance.now() > endMs) throw new DrillRefusedError(error.code, error.message);
           await setTimeout(limits.pollMs);
         }
       }
@@ -138,6 +168,7 @@ export class HeldDrill {
       clearInterval(heartbeat);
       this.#isHeld = false;
       this.#plans.clear();
+      this.#noteFaults(new Set());
     });
     connection.resume();
   }

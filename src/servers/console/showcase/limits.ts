@@ -1,7 +1,10 @@
 /** Periods and bounds of the front page's experiments. */
 export const limits = {
-  /** A browser opens six connections to a host. Each page keeps one, and its buttons need another. */
-  sessionsMax: 5,
+  /**
+   * A browser opens six connections to a host. Each experiment keeps one, the console keeps one, and the
+   * buttons need another.
+   */
+  sessionsMax: 4,
   /** The pause between two readings of the picture. */
   observePauseMs: 400,
   /** A status route that takes longer is shown as silent, so that the rest of the picture stays live. */

@@ -5,6 +5,7 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { type FrontPageSettings, loadShowcase, watchedFileIn } from '../../../operations/control/index.ts';
 import type { Showcase, ShowcaseDemo } from '../../../operations/topology/index.ts';
 import type { AuditLogRecorder } from '../audit.ts';
+import type { InstancePoller } from '../poller.ts';
 import type { SupervisorControlAddress } from '../settings.ts';
 import { codeViewOf } from './code.ts';
 import { showcaseContextOf } from './context.ts';
@@ -21,6 +22,7 @@ export interface LiveRouteOptions
   readonly control: SupervisorControlAddress;
   readonly systems: FrontPageSettings['systems'];
   readonly audit: AuditLogRecorder;
+  readonly poller: InstancePoller;
 }
 
 type WithParams<Name extends string> = { Params: Record<Name, string> };
@@ -34,8 +36,10 @@ function systemNamed(name: string, { systems }: LiveRouteOptions): FrontPageSett
 const showcaseOf = (name: string, options: LiveRouteOptions): Promise<Showcase> =>
   loadShowcase(systemNamed(name, options).module);
 
-function lessonOf(showcase: Showcase, name: string | undefined): Pick<Showcase, 'createExperiment'> {
-  if (name === undefined) return showcase;
+type Lesson = Pick<Showcase, 'createExperiment'> & { readonly question: string };
+
+function lessonOf(showcase: Showcase, name: string | undefined): Lesson {
+  if (name === undefined) return { ...showcase, question: showcase.introduction.question };
 
   const lesson = Object.entries(showcase.lessons ?? {}).find(([key]) => key === name)?.[1];
   if (lesson === undefined) throw new HoldfastError('not_found', 'This showcase has no such lesson.');
@@ -45,7 +49,9 @@ function lessonOf(showcase: Showcase, name: string | undefined): Pick<Showcase, 
 export function addExperimentRoutes(app: FastifyInstance, options: LiveRouteOptions): void {
   const { log, onDrain, control, platform, dataFolder } = options;
   const sessions = new Map<string, ExperimentSession>();
-  const drill = new HeldDrill(control, platform);
+  /** The questions of the sessions whose page is still open, by their id. */
+  const openTitles = new Map<string, string>();
+  const drill = new HeldDrill(control, platform, (event) => options.poller.noteDrill(event));
   const updateWatchedFile = (): void => {
     if (sessions.size > 0) writeFileSync(watchedFileIn(dataFolder), '');
     else rmSync(watchedFileIn(dataFolder), { force: true });
@@ -59,8 +65,11 @@ export function addExperimentRoutes(app: FastifyInstance, options: LiveRouteOpti
   const streamPath = '/api/showcases/:system/experiment';
   app.get<StreamRoute>(streamPath, { exposeHeadRoute: false }, async ({ params, query }, reply) => {
     const lesson = lessonOf(await showcaseOf(params.system, options), query.lesson);
-    if (sessions.size >= limits.sessionsMax) {
-      throw new HoldfastError('resource_exhausted', 'Too many experiments are open. Close one.');
+    // A browser cannot read an error response to an event stream. After this one, it reconnects by itself.
+    if (openTitles.size >= limits.sessionsMax) {
+      startEventStream(reply.hijack().raw);
+      reply.raw.end(formatEvent('full', [...openTitles.values()]));
+      return;
     }
 
     const session = new ExperimentSession(systemNamed(params.system, options), lesson, {
@@ -69,10 +78,14 @@ export function addExperimentRoutes(app: FastifyInstance, options: LiveRouteOpti
     });
     const stream = reply.hijack().raw;
     if (stream.destroyed) return;
-    sessions.set(session.id, session);
-    updateWatchedFile();
-    stream.once('close', () => session.end());
     startEventStream(stream);
+    sessions.set(session.id, session);
+    openTitles.set(session.id, lesson.question);
+    updateWatchedFile();
+    stream.once('close', () => {
+      openTitles.delete(session.id);
+      session.end();
+    });
 
     // Each frame is complete, so a page that reads slowly can miss some.
     const send = (frame: ExperimentFrame): void => {

@@ -11,12 +11,13 @@ import type {
   StepBlocker,
   StepObservation,
 } from '../../../operations/topology/index.ts';
+import type { DrillEventFeed } from '../drill-feed.ts';
 import type { ConsoleBackend } from '../platform.ts';
 import { experimentContextOf, type LocalTopology } from './context.ts';
 import { ExchangeRecorder } from './exchanges.ts';
 import { ExperimentFaults } from './experiment-faults.ts';
 import { healEverything } from './heal.ts';
-import type { HeldDrill } from './held-drill.ts';
+import { DrillRefusedError, type HeldDrill } from './held-drill.ts';
 import { limits } from './limits.ts';
 import { machineTimeMs } from './message-feed.ts';
 import { withUnknownFacts } from './moments.ts';
@@ -35,6 +36,7 @@ import type { ActionOutcome, ActionView, ExperimentFrame, Replay } from './wire.
 export interface ExperimentSessionOptions extends LocalTopology, Pick<ServiceContext, 'log'> {
   readonly platform: ConsoleBackend;
   readonly drill: HeldDrill;
+  readonly drills: Pick<DrillEventFeed, 'running'>;
 }
 
 /** A step, a button of free play, or "Heal everything". */
@@ -182,16 +184,26 @@ export class ExperimentSession {
     const result = await this.#options.drill
       .during(async (): Promise<ActionResult> => {
         this.#pageGone.signal.throwIfAborted();
-        const blocker = step === undefined ? undefined : await blockerOfStep(this.#experiment.steps, step);
+        const blocker = action === this.#heal ? undefined : await this.#blockerOf(step);
         return blocker === undefined ? action.run() : { blocker };
       })
-      .catch((error: unknown): StepObservation => ({ text: messageOf(error), isAsExpected: false }));
+      .catch((error: unknown): ActionResult => {
+        const text = messageOf(error);
+        return error instanceof DrillRefusedError ? { blocker: { text } } : { text, isAsExpected: false };
+      });
     recording.end(machineTimeMs() + limits.replayTailMs);
 
     const outcome = await this.#outcomeOf(result, step);
     if (outcome.state === 'blocked') this.#recorder.discard(action);
     this.#outcomes.set(action, outcome);
     return outcome;
+  }
+
+  /** An operator's drill would spoil the action's result, and the action might spoil the drill's verdict. */
+  async #blockerOf(step: number | undefined): Promise<StepBlocker | undefined> {
+    const { running } = this.#options.drills;
+    if (running !== undefined) return { text: `The drill ${running} is running. Wait until it is over.` };
+    return step === undefined ? undefined : blockerOfStep(this.#experiment.steps, step);
   }
 
   async #outcomeOf(result: ActionResult, step: number | undefined): Promise<ActionOutcome> {
@@ -272,6 +284,7 @@ export class ExperimentSession {
       exchanges: this.#exchanges.latest,
       hasCode: code !== undefined,
       problem: this.#problem,
+      runningDrill: this.#options.drills.running,
     };
   }
 

@@ -140,6 +140,8 @@ export interface ExperimentFrame {
   readonly hasCode: boolean;
   /** Set while the experiment cannot draw its picture. */
   readonly problem?: string | undefined;
+  /** An operator's drill that runs now, such as `kill of echo`. "Heal everything" would end it. */
+  readonly runningDrill?: string | undefined;
   /** The newest comes first. */
   readonly exchanges: readonly Exchange[];
 }

@@ -25,7 +25,8 @@ export async function postConsoleAction<Body>(
 ): Promise<Body | undefined> {
   try {
     const response = await fetchConsoleApi<Body>(path, body);
-    if (confirmation !== undefined) lastActionNotice.set({ text: confirmation, isBad: false });
+    // This also removes the notice of an earlier refusal.
+    lastActionNotice.set(confirmation === undefined ? undefined : { text: confirmation, isBad: false });
     succeededActionCount.set(succeededActionCount.get() + 1);
     return response;
   } catch (error) {

@@ -37,6 +37,8 @@ export function useLogLines(filter: string, range: string, isFollowed: boolean):
     tails,
   );
   const [lines, setLines] = useState<readonly KeyedLogLine[]>([]);
+  /** The response that `lines` have taken in, which happens one render after it has arrived. */
+  const [listed, setListed] = useState(data);
   const [left, setLeft] = useState(0);
   /** Lines from the current tail, which a query already in flight may miss. */
   const received = useRef<readonly KeyedLogLine[]>([]);
@@ -47,6 +49,7 @@ export function useLogLines(filter: string, range: string, isFollowed: boolean):
     const missed = received.current.filter((line) => !known.has(contentOf(line)));
     setLines(latestFirst([...missed, ...records.map(keyed)]));
     setLeft(0);
+    setListed(data);
   }, [data]);
   useEffect(() => {
     if (!isTailed) return;
@@ -67,5 +70,5 @@ export function useLogLines(filter: string, range: string, isFollowed: boolean):
       received.current = [];
     };
   }, [filter, isTailed]);
-  return { lines, trouble, isLoading, left };
+  return { lines, trouble, isLoading: isLoading || listed !== data, left };
 }

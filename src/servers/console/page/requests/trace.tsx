@@ -11,6 +11,8 @@ import {
   curlCommandOf,
   describeInstanceChoice,
   describeSpanOutcome,
+  type FoldedRow,
+  foldRepeats,
   type TraceWaterfallRow,
   traceWaterfallOf,
 } from './waterfall.ts';
@@ -45,12 +47,36 @@ export function TraceView({ traceId }: { readonly traceId: string }) {
           The curl command has no body, query or headers: a trace does not record them.
         </p>
       )}
+      <Waterfall rows={rows} traceMs={durationMs} />
+      <TraceLogs traceId={traceId} startMs={startMs} endMs={startMs + durationMs} isGrowing={isGrowing} />
+    </>
+  );
+}
+
+function Waterfall({
+  rows,
+  traceMs,
+}: {
+  readonly rows: readonly TraceWaterfallRow[];
+  readonly traceMs: number;
+}) {
+  const [isUnfolded, setUnfolded] = useState(false);
+  const folded = foldRepeats(rows);
+  const shown = isUnfolded ? rows.map((row) => ({ ...row, repeatCount: 0 })) : folded;
+  return (
+    <>
+      {folded.length < rows.length && (
+        <p>
+          <button type="button" onClick={() => setUnfolded(!isUnfolded)}>
+            {isUnfolded ? 'Fold repeated attempts' : `Show all ${rows.length} spans`}
+          </button>
+        </p>
+      )}
       <ol className="waterfall">
-        {rows.map((row) => (
-          <SpanRow key={row.span.spanId} {...row} traceMs={durationMs} />
+        {shown.map((row) => (
+          <SpanRow key={row.span.spanId} {...row} traceMs={traceMs} />
         ))}
       </ol>
-      <TraceLogs traceId={traceId} startMs={startMs} endMs={startMs + durationMs} isGrowing={isGrowing} />
     </>
   );
 }
@@ -58,7 +84,7 @@ export function TraceView({ traceId }: { readonly traceId: string }) {
 /** The maximum indent in rem, which leaves space for the names of deep spans. */
 const indentMax = 16;
 
-function SpanRow({ span, depth, afterMs, traceMs }: TraceWaterfallRow & { readonly traceMs: number }) {
+function SpanRow({ span, depth, afterMs, repeatCount, traceMs }: FoldedRow & { readonly traceMs: number }) {
   const { name, isError, kind } = span;
   const stack = span.fields['exception.stacktrace'];
   const choice = describeInstanceChoice(span);
@@ -70,6 +96,7 @@ function SpanRow({ span, depth, afterMs, traceMs }: TraceWaterfallRow & { readon
         <b>{name}</b> <span className="where">{telemetrySourceLabelOf(span)}</span>
         {choice !== undefined && <small className="note">{choice}</small>}
         {outcome !== undefined && <small className={isError ? 'note wrong' : 'note'}>{outcome}</small>}
+        {repeatCount > 0 && <small className="note">and {repeatCount} more times</small>}
       </div>
       <div className="when">
         <i style={{ left: `${left}%`, width: `max(2px, ${(span.durationMs / traceMs) * 100}%)` }} />
@@ -92,11 +119,13 @@ interface TraceLogsProps {
 function TraceLogs({ traceId, startMs, endMs, isGrowing }: TraceLogsProps) {
   const filter = `trace=${traceId}`;
   const range = `${filter}&from=${Math.floor(startMs) - 1_000}&to=${Math.ceil(endMs) + 10_000}`;
-  const { lines, isLoading } = useLogLines(filter, range, isGrowing);
+  const { lines, trouble, isLoading } = useLogLines(filter, range, isGrowing);
+  // Services export their lines once a second, so those of a new trace may still be on their way.
+  const emptyText = trouble ?? (isLoading || isGrowing ? 'Loading the log lines.' : 'No log lines.');
   return (
     <section>
       <h2>Logs of this trace</h2>
-      {lines.length === 0 && !isLoading && <p className="scope">No log lines.</p>}
+      {lines.length === 0 && <p className="scope">{emptyText}</p>}
       <LogList lines={lines.toReversed()} />
     </section>
   );

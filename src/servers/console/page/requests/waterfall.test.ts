@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { SpanSearchHit } from '../../../collector/query/traces.ts';
-import { curlCommandOf, describeInstanceChoice, traceWaterfallOf } from './waterfall.ts';
+import { curlCommandOf, describeInstanceChoice, foldRepeats, traceWaterfallOf } from './waterfall.ts';
 
 const span = (
   spanId: string,
@@ -45,6 +45,23 @@ it('shows every span of a very deep or cyclic trace', () => {
     ['a', 0],
     ['b', 1],
     ['own', 0],
+  ]);
+});
+
+it('folds many equal failures with the spans below them, and keeps other attempts', () => {
+  const failed = (statusText) => ({ name: 'POST b', isError: true, statusText });
+  const attempts = Array.from({ length: 80 }, (_, index) => [
+    span(`${index}`, 'a', index, failed('HTTP 503')),
+    span(`below ${index}`, `${index}`, index),
+  ]);
+  const others = [span('timeout', 'a', 90, failed('timeout')), span('ok', 'a', 91, { name: 'POST b' })];
+  const { rows } = traceWaterfallOf([span('a', undefined, 0), ...attempts.flat(), ...others]);
+  expect(foldRepeats(rows).map((row) => [row.span.spanId, row.repeatCount])).toEqual([
+    ['a', 0],
+    ['0', 79],
+    ['below 0', 0],
+    ['timeout', 0],
+    ['ok', 0],
   ]);
 });
 

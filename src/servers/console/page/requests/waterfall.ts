@@ -36,6 +36,43 @@ export function traceWaterfallOf(spans: readonly SpanSearchHit[]): TraceWaterfal
   return { rows: [...placed.values()], startMs, durationMs: Math.max(0.001, endMs - startMs) };
 }
 
+export interface FoldedRow extends TraceWaterfallRow {
+  /** How many later spans with the same parent, name and failure this row stands for. */
+  readonly repeatCount: number;
+}
+
+/** Fewer equal failures than this are all shown. */
+const foldedFailuresMin = 4;
+
+/** Keeps the first of many equal failures, and leaves out the others with the spans below them. */
+export function foldRepeats(rows: readonly TraceWaterfallRow[]): FoldedRow[] {
+  const failures = Map.groupBy(
+    rows.filter(({ span }) => hasFailed(span)),
+    ({ span }) =>
+      JSON.stringify([
+        span.parentId,
+        span.name,
+        span.fields['holdfast.instance'],
+        describeSpanOutcome(span),
+      ]),
+  );
+  const repeated = [...failures.values()].filter((alike) => alike.length >= foldedFailuresMin);
+  const repeatCounts = new Map(repeated.map((alike) => [alike[0], alike.length - 1]));
+  const repeats = new Set(repeated.flatMap((alike) => alike.slice(1)));
+
+  const shown: FoldedRow[] = [];
+  let foldedDepth = Number.POSITIVE_INFINITY;
+  for (const row of rows) {
+    if (row.depth > foldedDepth) continue;
+    foldedDepth = repeats.has(row) ? row.depth : Number.POSITIVE_INFINITY;
+    if (!repeats.has(row)) shown.push({ ...row, repeatCount: repeatCounts.get(row) ?? 0 });
+  }
+  return shown;
+}
+
+const hasFailed = ({ isError, fields }: SpanSearchHit): boolean =>
+  isError || Number(fields['http.response.status_code']) >= 400;
+
 /** Describes how an attempt's instance was chosen: `attempt 2, to echo-a-1, chosen by p2c, skipped ...`. */
 export function describeInstanceChoice({ fields }: SpanSearchHit): string | undefined {
   const instance = fields['holdfast.instance'];

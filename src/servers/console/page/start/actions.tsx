@@ -83,16 +83,24 @@ export function FreePlay({ frame, experiment }: ActionsProps): ReactNode {
           </fieldset>
         ))}
       </div>
-      <Outcome action={shown} experiment={experiment} />
+      <Outcome
+        action={shown}
+        experiment={experiment}
+        verdict={stateOf(shown, experiment) === 'blocked' ? 'Not started.' : undefined}
+      />
     </>
   );
 }
 
-export function HealButton({ frame: { heal, lastActionId }, experiment }: ActionsProps): ReactNode {
+export function HealButton({ frame, experiment }: ActionsProps): ReactNode {
+  const { heal, lastActionId, runningDrill } = frame;
+  const question =
+    runningDrill && `The drill ${runningDrill} is running. Healing ends it without a verdict. Heal anyway?`;
+
   return (
     <div className="buttons">
       <Outcome action={lastActionId === heal.id ? heal : undefined} experiment={experiment} />
-      <ActionButton action={heal} experiment={experiment} />
+      <ActionButton action={heal} experiment={experiment} question={question} />
     </div>
   );
 }
@@ -106,14 +114,15 @@ interface ActionProps<Action> {
  * Pressing another button makes the running action stop waiting. The running one is never `disabled`, which
  * would take the keyboard's focus away.
  */
-function ActionButton({ action, experiment }: ActionProps<ActionView>): ReactNode {
+function ActionButton(props: ActionProps<ActionView> & { question?: string | undefined }): ReactNode {
+  const { action, experiment, question } = props;
   const isRunning = stateOf(action, experiment) === 'running';
+  const press = (): void => {
+    if (question === undefined || confirm(question)) void experiment.run(action);
+  };
+
   return (
-    <button
-      type="button"
-      aria-disabled={isRunning}
-      onClick={isRunning ? undefined : () => experiment.run(action)}
-    >
+    <button type="button" aria-disabled={isRunning} onClick={isRunning ? undefined : press}>
       {action.label}
     </button>
   );

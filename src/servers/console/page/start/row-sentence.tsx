@@ -4,11 +4,12 @@ import { gistOf, type ReplayRow } from './replay-rows.ts';
 
 const namedRepeatsMax = 2;
 
-const fateTexts: Partial<Record<ReplayEntry['fate'], string>> = {
-  lost: 'It never arrived.',
-  unknown: 'The record does not show whether it arrived.',
-  'in-flight': 'It has not arrived yet.',
-};
+function describeFate({ fate, label, to }: ReplayEntry): string | undefined {
+  const message = `message “${label}”`;
+  if (fate === 'lost') return `The ${message} never arrived at ${to}.`;
+  if (fate === 'unknown') return `The record does not show whether the ${message} arrived.`;
+  return fate === 'in-flight' ? `The ${message} has not arrived yet.` : undefined;
+}
 
 export function RowSentence({ row }: { readonly row: ReplayRow }): ReactNode {
   if (row.kind === 'entry') return <EntrySentence entry={row.entry} />;
@@ -19,7 +20,7 @@ export function RowSentence({ row }: { readonly row: ReplayRow }): ReactNode {
 }
 
 function EntrySentence({ entry }: { readonly entry: ReplayEntry }): ReactNode {
-  const fate = fateTexts[entry.fate];
+  const fate = describeFate(entry);
   return (
     <>
       {entry.isKey && <b className="key">★ Key row: </b>}

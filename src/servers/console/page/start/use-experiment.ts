@@ -14,18 +14,35 @@ export interface LiveExperiment {
 
 const disconnectedText =
   'The experiment is not connected, so its faults have ended. Is npm start still running? ' +
-  'If many experiments are open, close one and reload. Otherwise see: npx holdfast logs console';
+  'See: npx holdfast logs console';
+
+const describeFull = (questions: readonly string[]): string =>
+  `Only ${questions.length} experiments can be open at once. Close one of these tabs, and this one starts: ` +
+  questions.map((question) => `“${question}”`).join(', ');
+
+/** A press that no frame shows after this long has not left the browser. */
+const unsentAfterMs = 8_000;
+
+const unsentText =
+  'Your press has not reached the console yet. A browser has only six connections for all its tabs, ' +
+  "so close the console's Logs, or the tab of another experiment.";
 
 /** Follows an experiment. It ends with its event stream, so leaving the page heals its faults. */
 export function useExperiment(streamPath: string): LiveExperiment {
   const [frame, setFrame] = useState<ExperimentFrame>();
   const [isConnected, setConnected] = useState(true);
+  const [fullText, setFullText] = useState<string>();
+  const [unsent, setUnsent] = useState<Press>();
   const [press, setPress] = useState<Press>();
   const [refusal, setRefusal] = useState<string>();
 
   useEffect(() => {
     const stream = new EventSource(streamPath);
-    stream.addEventListener('frame', ({ data }) => setFrame(JSON.parse(data)));
+    stream.addEventListener('frame', ({ data }) => {
+      setFrame(JSON.parse(data));
+      setFullText(undefined);
+    });
+    stream.addEventListener('full', ({ data }) => setFullText(describeFull(JSON.parse(data))));
     stream.addEventListener('open', () => setConnected(true));
     stream.addEventListener('error', () => setConnected(false));
 
@@ -46,6 +63,7 @@ export function useExperiment(streamPath: string): LiveExperiment {
     const pressed = { sessionId: frame?.sessionId, action };
     setRefusal(undefined);
     setPress(pressed);
+    setTimeout(() => setUnsent(pressed), unsentAfterMs);
 
     await fetchConsoleApi(`/api/experiments/${pressed.sessionId}/${action.id}`, {}).catch(
       (error: Error) => {
@@ -57,5 +75,7 @@ export function useExperiment(streamPath: string): LiveExperiment {
   }
 
   const pendingId = pendingIdOf(press, frame);
-  return { frame, isConnected, pendingId, problem: isConnected ? refusal : disconnectedText, run };
+  const problemOfPress = pendingId !== undefined && unsent === press ? unsentText : refusal;
+  const problem = fullText ?? (isConnected ? problemOfPress : disconnectedText);
+  return { frame, isConnected, pendingId, problem, run };
 }
