@@ -81,9 +81,10 @@ it('names the tabs to close, keeps a connection for the steps, and lists their c
   expect(await fifth.getByText('Close one of these tabs').innerText()).toContain(question);
 
   for (const number of [1, 2]) expect(await press(tabs[0], number)).toContain('As expected.');
-  await overview.getByText(/kvs-3 is cut off from kvs-1.*, by an experiment/).waitFor();
+  const events = overview.getByRole('region', { name: 'Events' });
+  await events.getByText(/kvs-3 is cut off from kvs-1.*, by an experiment/).waitFor();
 
   await tabs[0].close();
   await stepsIn(fifth).waitFor();
-  await overview.getByText(/Healed: .*kvs-3 is cut off from kvs-1/).waitFor();
+  await events.getByText(/Healed: .*kvs-3 is cut off from kvs-1/).waitFor();
 });
