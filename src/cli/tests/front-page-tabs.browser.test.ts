@@ -68,7 +68,7 @@ it("starts no step during an operator's drill, and asks before healing ends that
   await expect.poll(() => press(tab, 1)).toContain('As expected.');
 });
 
-it('names the tabs to close, keeps a connection for the steps, and lists their cuts in Overview', async () => {
+it('names the tabs to close, lets steps run, and lists their cuts in Overview', async () => {
   const open = await newWindow();
   const overview = await open('/');
   const tabs = [];
