@@ -84,7 +84,63 @@ it('names the tabs to close, lets steps run, and lists their cuts in Overview', 
   const events = overview.getByRole('region', { name: 'Events' });
   await events.getByText(/kvs-3 is cut off from kvs-1.*, by an experiment/).waitFor();
 
+  const secondConsole = await open('/');
+  await secondConsole.getByRole('region', { name: 'Events' }).waitFor();
+  const stalled = press(tabs[0], 3);
+  const hint = tabs[0].getByText('Your press has not reached the console yet.');
+  await hint.waitFor();
+  await secondConsole.close();
+  expect(await stalled).toContain('As expected.');
+  expect(await hint.count()).toBe(0);
+
+  await tabs[0]
+    .getByRole('region', { name: 'Messages' })
+    .getByText(/never arrived at kvs-3/)
+    .first()
+    .waitFor();
+
   await tabs[0].close();
   await stepsIn(fifth).waitFor();
   await events.getByText(/Healed: .*kvs-3 is cut off from kvs-1/).waitFor();
+});
+
+it('starts no cut or drill while a process is stopped, and drops the refusal once one starts', async () => {
+  const open = await newWindow();
+  const tab = await open('/start/kvs');
+  expect(await press(tab, 1)).toContain('As expected.');
+  await folder.run('stop', 'kvs-2');
+  expect(await press(tab, 2)).toMatch(/^Not started\..*kvs-2 is stopped/);
+
+  const drills = await open('/drills');
+  const run = drills.getByRole('button', { name: /^Run / }).first();
+  const notice = drills.getByRole('status').getByText('kvs-2 is stopped');
+  await run.click();
+  await notice.waitFor();
+
+  await tab.getByRole('button', { name: 'Heal everything' }).click();
+  await stepsIn(tab).locator('header output[data-state=done]').waitFor();
+  await run.click();
+  await notice.waitFor({ state: 'detached' });
+  await folder.run('drill', 'stop');
+});
+
+it('folds the attempts of a trace, and says "No log lines" only once they have loaded', async () => {
+  const tab = await (await newWindow())('/');
+  const root = { spanId: 'root', name: 'call', instance: 'a-1', startMs: 1, durationMs: 90, fields: {} };
+  const attempt = { ...root, parentId: 'root', name: 'GET a', durationMs: 1, isError: true };
+  const spans = [root, ...Array.from({ length: 80 }, (_, index) => ({ ...attempt, spanId: `${index}` }))];
+  const logsRequest = Promise.withResolvers();
+  await tab.route('**/telemetry/traces/*', (route) => route.fulfill({ json: { spans } }));
+  await tab.route('**/telemetry/logs?*', logsRequest.resolve);
+  await tab.goto(`${address.origin}/requests/${'a'.repeat(32)}`);
+
+  const rows = tab.locator('.waterfall > li');
+  await tab.getByText('and 79 more times').waitFor();
+  expect(await rows.count()).toBe(2);
+  await tab.getByRole('button', { name: 'Show all 81 spans' }).click();
+  await expect.poll(() => rows.count()).toBe(81);
+
+  await tab.getByText('Loading the log lines.').waitFor();
+  await (await logsRequest.promise).fulfill({ json: { records: [] } });
+  await tab.getByText('No log lines.').waitFor();
 });

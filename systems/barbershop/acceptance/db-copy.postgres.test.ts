@@ -62,5 +62,5 @@ it.each(managedReleases)('carries on a managed shop of %s after a copy', async (
   const load = async ({ folder }) => {
     await extract({ file: `${fixtureOf(release)}/data-sqlite.tgz`, cwd: folder, preserveOwner: false });
   };
-  await expectManagedShopToCarryOn(release, 'sqlite', load, openAndCopy);
+  await expectManagedShopToCarryOn(release, 'sqlite', load, { move: openAndCopy });
 });

@@ -45,6 +45,15 @@ async function newCustomer(username) {
   return customer;
 }
 
+async function ownerAtCalendar(days) {
+  const olga = await come(`/calendar?date=${shop.date(days)}`, 'olga');
+  await olga.page.setViewportSize({ width: 1280, height: 740 });
+  await olga.page.getByRole('link', { name: 'Account' }).waitFor();
+  await olga.page.reload();
+  return olga;
+}
+
+const visitsIn = (page) => page.locator('.track').getByRole('button', { name: 'Walk-in' });
 const dialogCloses = ({ page }) => page.getByRole('dialog').waitFor({ state: 'hidden' });
 
 it("saves only the owner's edits of hours, details, a service and the look", async () => {
@@ -87,6 +96,61 @@ it("saves only the owner's edits of hours, details, a service and the look", asy
   await olga.press('Save changes');
   await olga.sees('Saved.');
   expect((await owner.shop()).face).toMatchObject({ title: 'Sharp', has_privacy: true });
+});
+
+it('keeps a change that somebody else saves while its own save is on the way', async () => {
+  const { owner } = shop;
+  const { id } = await shop.newBarber('Noa');
+  const olga = await come(`/hours/${id}`, 'olga');
+  const overtake = (url, change) =>
+    olga.page.route(url, (route) => change().then(() => route.continue()), { times: 1 });
+
+  const week = { ...allDayWorkingHours.week, mon: [] };
+  await overtake('**/barbers/*/hours', () =>
+    owner.saveHours({ id, hours: { ...allDayWorkingHours, week } }),
+  );
+  await olga.press('Add a date');
+  await olga.submit({ Date: shop.date(9), 'Working hours': '10-12' }, 'Save changes');
+  await dialogCloses(olga);
+  expect((await owner.shop()).barbers.find((each) => each.id === id).hours).toMatchObject({
+    week,
+    dates: { [shop.date(9)]: [['10:00', '12:00']] },
+  });
+
+  const beard = { ...cut, name: 'Beard', barber_ids: [] };
+  for (const service of [beard, { ...beard, name: 'Dye' }]) await owner.saveService(service);
+  const services = async () => (await owner.shop()).services;
+  const rowOf = (name) => olga.page.getByRole('listitem').filter({ hasText: name });
+  await olga.open('/shop/services');
+  await overtake('**/services/order', () => owner.orderServices({ ids: [2, 1, 3] }));
+  await rowOf('Dye').getByRole('button', { name: 'Move up' }).click();
+  await expect.poll(services).toMatchObject([{ name: 'Beard' }, { name: 'Dye' }, { name: 'Cut' }]);
+
+  await rowOf('Beard').getByRole('button', { name: 'Edit' }).click();
+  await olga.tick('Noa');
+  await overtake('**/booking/services', () =>
+    owner.saveService({ ...beard, id: 2, barber_ids: [barber.id] }),
+  );
+  await olga.press('Save service');
+  await dialogCloses(olga);
+  expect((await services())[0].barber_ids).toEqual([barber.id, id]);
+  for (const added of [2, 3]) await owner.removeService({ id: added });
+});
+
+it('refuses each kind of save that names an old revision', async () => {
+  const { owner } = shop;
+  const { revision } = await barber.shopRevision();
+  const face = { title: 'Newer', colour: null, privacy: '', imprint: '' };
+  await owner.saveFace({ ...face, revision });
+
+  for (const save of [
+    () => owner.saveFace({ ...face, revision }),
+    () => owner.saveSettings({ ...shopSettings, revision }),
+    () => owner.saveService({ ...cut, id: 1, revision }),
+    () => owner.orderServices({ ids: [1], revision }),
+    () => barber.saveHours({ id: barber.id, hours: allDayWorkingHours, revision }),
+  ])
+    await expect(save()).rejects.toThrow('has just changed the shop');
 });
 
 async function guestAtTimes() {
@@ -133,6 +197,17 @@ it('keeps a held time until another is held, also after a lost response', async 
   expect(await heldTimes()).toEqual(['21:00']);
 });
 
+it('books after an invalid request has got no response', async () => {
+  const guest = await guestAtTimes();
+  await guest.press('22:00');
+  await guest.page.route('**/visits', (route) => route.abort(), { times: 1 });
+  await guest.submit({ 'Your name': 'Mo', Email: 'mo@example' }, 'Book this time');
+  await guest.sees('cannot be reached');
+
+  await guest.submit({ Email: 'mo@example.com' }, 'Book this time');
+  await guest.sees('Check your mail');
+});
+
 it('offers no time of the former day while another loads', async () => {
   const { page, sees } = await guestAtTimes();
   const times = page.getByRole('group', { name: 'Free times' });
@@ -145,6 +220,30 @@ it('offers no time of the former day while another loads', async () => {
   mayRespond.resolve();
   await sees('4 February');
   await times.waitFor();
+});
+
+it("offers the desk no time and no visit of the former day while another's load", async () => {
+  for (const time of ['10:00', '11:00']) await shop.owner.enter(walkIn(barber, shop.at(time, 30)));
+  const olga = await ownerAtCalendar(30);
+  const { page } = olga;
+  const dialog = page.getByRole('dialog');
+
+  for (const [task, url, choices] of [
+    ['Move', '**/desk/times?*', dialog.getByRole('group', { name: 'Free times' })],
+    ['Swap', `**/calendar?*${shop.date(31)}*`, dialog.getByLabel('Swap with')],
+  ]) {
+    await visitsIn(page).first().press('Enter');
+    await olga.press(task);
+    await choices.waitFor();
+    const mayRespond = Promise.withResolvers();
+    await page.route(url, (route) => mayRespond.promise.then(() => route.continue()));
+
+    await dialog.getByLabel('Date').fill(shop.date(31));
+    await choices.waitFor({ state: 'detached' });
+    mayRespond.resolve();
+    await choices.waitFor();
+    await page.reload();
+  }
 });
 
 it('warns of the cut-off on the page of a held time, and writes no second full stop', async () => {
@@ -214,16 +313,19 @@ it("explains a swap with a former barber's visit, and lists none of their days o
   const { owner } = shop;
   const former = await shop.newBarber('Gone');
   const kept = await owner.enter(walkIn(former, shop.at('10:00', 5)));
-  const other = await owner.enter(walkIn(barber, shop.at('12:00', 5)));
+  await owner.enter(walkIn(barber, shop.at('12:00', 5)));
   const day = { starts_at: shop.at('00:00', 20), ends_at: shop.at('00:00', 21) };
   await owner.addBlock({ employee_id: former.id, ...day, reason: 'Fishing' });
   await owner.addBlock({ employee_id: null, ...day, reason: 'Holiday' });
   await owner.depart({ id: former.id, keep_ids: [kept.id] });
 
-  await expect(owner.previewSwap({ id: other.id, other_id: kept.id })).rejects.toThrow(
-    'has left. Use Move',
-  );
-  const olga = await come('/shop/closed', 'olga');
+  const olga = await ownerAtCalendar(5);
+  await visitsIn(olga.page).filter({ hasText: '12:00' }).press('Enter');
+  await olga.press('Swap');
+  await olga.choose('Swap with', `${kept.id}`);
+  await olga.inspect('swap-with-former-barber', 'has left. Use Move');
+
+  await olga.open('/shop/closed');
   await olga.sees('Holiday');
   expect(await olga.page.locator('main').innerText()).not.toContain('Fishing');
 });

@@ -16,10 +16,10 @@ it.each(managedReleases)(
   },
 );
 
-it.each(managedReleases)('restores a backup of %s', async (release) => {
-  await expectManagedShopToCarryOn(release, 'sqlite', async (shop) => {
-    expect(await shop.run(['restore', `${fixtureOf(release)}/backup-sqlite.tgz`, '--yes'])).toMatchObject({
-      code: 0,
-    });
-  });
+it.each(managedReleases)('restores a backup of %s, and forgets its devices', async (release) => {
+  const archive = `${fixtureOf(release)}/backup-sqlite.tgz`;
+  const restore = async (shop) => {
+    expect(await shop.run(['restore', archive, '--yes'])).toMatchObject({ code: 0 });
+  };
+  await expectManagedShopToCarryOn(release, 'sqlite', restore, { isRestored: true });
 });

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { bookingLimits } from './limits.ts';
-import { Id, lineOfText, notFoundErrorSpec, paragraphsOfText } from './schemas.ts';
+import { Id, lineOfText, notFoundErrorSpec, OfRevision, paragraphsOfText } from './schemas.ts';
 
 /** What makes the pages and mails the shop's own. */
 export const ShopFace = z.object({
@@ -36,6 +36,7 @@ export const faceOperations = {
     idempotencyKey: 'header',
     auth: 'required',
     input: LegalTexts.extend({
+      ...OfRevision.shape,
       title: lineOfText(80),
       about: paragraphsOfText(bookingLimits.aboutLengthMax)
         .optional()

@@ -19,6 +19,7 @@ export const refusals = {
   },
   guest_has_bookings: { error: 'aborted', message: 'There are upcoming appointments. Cancel them first.' },
   user_has_bookings: { error: 'aborted', message: 'The user has upcoming appointments.' },
+  shop_changed: { error: 'aborted', message: 'Somebody else has just changed the shop. Please try again.' },
   demo_password: { error: 'aborted', message: "You have the demo's public password. Change it first." },
   mail_off: {
     error: 'aborted',

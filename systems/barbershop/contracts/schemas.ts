@@ -70,3 +70,12 @@ export const Instant = z.iso
 export const DateRange = z
   .object({ from: DateText, to: DateText })
   .refine(({ from, to }) => from <= to, 'from must not be after to');
+
+/** For a request that replaces a whole record of the shop. */
+export const OfRevision = z.object({
+  revision: z
+    .string()
+    .max(100)
+    .optional()
+    .describe('From GET /shop/revision. If the shop has changed since, the request gets 409.'),
+});

@@ -13,6 +13,7 @@ import {
   LinkToken,
   lineOfText,
   notFoundErrorSpec,
+  OfRevision,
   Phone,
   Price,
   RequiredName,
@@ -148,6 +149,8 @@ const Resolution = z.object({
 });
 export type Resolution = z.infer<typeof Resolution>;
 
+const Replacement = Resolution.extend(OfRevision.shape);
+
 const ChangeResult = z.object({
   is_saved: z.boolean().describe('False until every collision is in keep_ids or cancel_ids.'),
   collisions: z.array(Visit),
@@ -198,14 +201,19 @@ export const shopOperations = {
     auth: 'required',
     output: z.object({ is_full: z.boolean(), is_data_gone: z.boolean().optional() }),
   },
+  shopRevision: {
+    http: 'GET /shop/revision',
+    auth: 'required',
+    output: z.object({ revision: z.string() }),
+  },
   saveSettings: {
     http: 'POST /shop',
-    input: Resolution.extend({ ...ShopSettings.shape, time_zone: NewWorkingHoursConfig.shape.time_zone }),
+    input: Replacement.extend({ ...ShopSettings.shape, time_zone: NewWorkingHoursConfig.shape.time_zone }),
     ...change,
   },
   saveService: {
     http: 'POST /services',
-    input: Resolution.extend(
+    input: Replacement.extend(
       Service.partial({ id: true, description: true, group: true, colour: true, barber_terms: true }).shape,
     ),
     ...change,
@@ -214,12 +222,12 @@ export const shopOperations = {
     http: 'PUT /services/order',
     idempotencyKey: 'header',
     auth: 'required',
-    input: z.object({ ids: z.array(Id).max(1_000).describe('Any other services follow these.') }),
+    input: OfRevision.extend({ ids: z.array(Id).max(1_000).describe('Any other services follow these.') }),
   },
   removeService: { http: 'POST /services/:id/remove', input: Resolution.extend(OfId.shape), ...change },
   saveHours: {
     http: 'POST /barbers/:id/hours',
-    input: Resolution.extend({ id: Id, hours: NewWorkingHoursConfig }),
+    input: Replacement.extend({ id: Id, hours: NewWorkingHoursConfig }),
     ...change,
   },
   depart: { http: 'POST /barbers/:id/depart', input: Resolution.extend(OfId.shape), ...change },

@@ -100,7 +100,7 @@ export const Expected = Quote.pick({ minutes: true, price: true })
   .describe('The terms that the customer saw. Any others are refused.');
 export type ExpectedTerms = z.infer<typeof Expected>;
 
-const BookingRequest = NewVisit.extend({ ...Booker.shape, expected: Expected });
+export const BookingRequest = NewVisit.extend({ ...Booker.shape, expected: Expected });
 export type BookingRequest = z.input<typeof BookingRequest>;
 
 const Replacing = z.object({

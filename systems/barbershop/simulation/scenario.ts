@@ -232,6 +232,7 @@ async function changeFace({ owner, employee_id: id, service_ids }: Day): Promise
   await owner.legalTexts();
   await owner.readiness();
   await owner.disk();
+  await owner.shopRevision();
   await owner.orderServices({ ids: service_ids });
 
   const picture = { file: new Blob(['RIFF0000WEBP'], { type: 'image/webp' }) };

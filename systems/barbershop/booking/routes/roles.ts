@@ -23,6 +23,7 @@ export const authorize = {
   seriesDates: isStaff,
   bookSeries: isStaff,
   cancelSeries: isStaff,
+  shopRevision: isStaff,
   blocks: isStaff,
   addBlock: isStaff,
   removeBlock: isStaff,

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast/client';
 import { useEffect, useEffectEvent } from 'react';
 import { bookingLimits } from '../../contracts/limits.ts';
-import type { BookingRequest } from '../../contracts/visits.ts';
+import { BookingRequest } from '../../contracts/visits.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
 import type { BookerState } from './booker.tsx';
 import type { BookingOutcome } from './outcome.tsx';
@@ -26,7 +26,8 @@ export function useOutcome(step: Step | undefined) {
 
   const replaceHold: BookerState['replaceHold'] = async (request, send) => {
     const replaces = hold === undefined ? unanswered : [hold.request, ...unanswered];
-    if (request.guest !== undefined) {
+    // An invalid request makes no hold, and would make each request that replaces it invalid too.
+    if (request.guest !== undefined && BookingRequest.safeParse(request).success) {
       const others = unanswered.filter((each) => JSON.stringify(each) !== JSON.stringify(request));
       setUnanswered([request, ...others].slice(0, bookingLimits.replacedHoldsMax - 1));
     }

@@ -53,6 +53,8 @@ export const limits = {
   /** A range of more days takes the shop long to compute, and is refreshed rarely. */
   shortRangeDaysMax: 31,
   longRangeRefreshMs: 15 * 60_000,
+  /** How often a save is tried while others keep changing the shop. */
+  saveAttemptsMax: 3,
   /** Maximum barbers in a chart, which is the number of line styles. */
   chartedBarbersMax: 5,
 } as const;

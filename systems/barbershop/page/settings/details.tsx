@@ -1,3 +1,4 @@
+import countryToCurrency from 'country-to-currency';
 import { useState } from 'react';
 import type { Shop, ShopSettings } from '../../contracts/shop.ts';
 import { sourceLanguage } from '../../languages/source.ts';
@@ -15,7 +16,6 @@ import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop/shop.tsx';
 import { saveChange } from './collisions.tsx';
-import { currencyOf } from './currencies.ts';
 import { useEdits } from './use-edits.ts';
 
 export const browserTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -124,8 +124,8 @@ export function ShopDetails() {
   const edits = useEdits({ ...fieldsOf(shop), ...(isNew && suggested) }, loadSettings);
 
   async function save(fields: FormValues): Promise<void> {
-    await edits.save(settingsIn(fields), (merge) =>
-      saveChange(async (resolution) => bookingApi.saveSettings({ ...resolution, ...(await merge()) })),
+    await edits.save(settingsIn(fields), (settings, revision) =>
+      saveChange((resolution) => bookingApi.saveSettings({ ...resolution, ...settings, revision })),
     );
     if (isNew) navigate('/shop/services');
   }
@@ -136,6 +136,12 @@ export function ShopDetails() {
       <SubmitButton>{t('Save shop')}</SubmitButton>
     </Form>
   );
+}
+
+/** Undefined if the browser does not know the country's currency, and so cannot offer it. */
+function currencyOf(country: string): string | undefined {
+  const codes: Readonly<Record<string, string>> = countryToCurrency;
+  return Intl.supportedValuesOf('currency').find((code) => code === codes[country]);
 }
 
 function ShopFields({ settings, isNew }: Pick<Shop, 'settings'> & { readonly isNew: boolean }) {

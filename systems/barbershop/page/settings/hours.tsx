@@ -77,10 +77,8 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
       price: 'price' in fields ? readTypedPrice(fields.price) : shown.price,
       week: Object.fromEntries(days.map((day) => [day, readTypedRanges(`hours.week.${day}`, fields)])),
     };
-    return edits.save(edited, (merge) =>
-      saveChange(async (resolution) =>
-        bookingApi.saveHours({ ...resolution, id: barberId, hours: await merge() }),
-      ),
+    return edits.save(edited, (hours, revision) =>
+      saveChange((resolution) => bookingApi.saveHours({ ...resolution, id: barberId, hours, revision })),
     );
   }
 

@@ -36,8 +36,8 @@ function LookForm({ opened }: { readonly opened: Look }) {
     privacy = '',
     imprint = '',
   }: FormValues): Promise<void> =>
-    edits.save({ title, about, colour: colour ?? null, privacy, imprint }, async (merge) => {
-      await bookingApi.saveFace(await merge());
+    edits.save({ title, about, colour: colour ?? null, privacy, imprint }, async (look, revision) => {
+      await bookingApi.saveFace({ ...look, revision });
       await reloadShop();
     });
 

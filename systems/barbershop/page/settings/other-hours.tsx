@@ -9,6 +9,7 @@ import { useShop } from '../shop/shop.tsx';
 import { dayText, shopToday } from '../shop/shop-format.ts';
 import { saveChange } from './collisions.tsx';
 import { DayField } from './day-field.tsx';
+import { atCurrentRevision } from './revision.ts';
 import { rangesText, readTypedRanges } from './typed-ranges.ts';
 
 export async function loadHours(barberId: number): Promise<WorkingHoursConfig | undefined> {
@@ -24,7 +25,7 @@ const upcomingDatesOf = ({ dates = {} }: WorkingHoursConfig) =>
 
 /** Changes one date of the hours as they are stored now. Without `ranges`, the weekday's hours apply. */
 function saveDate(id: number, date: string, ranges: [string, string][] | undefined): Promise<void> {
-  return saveChange(async (resolution) => {
+  return atCurrentRevision(async (revision) => {
     const stored = await loadHours(id);
     if (stored === undefined) {
       const { message, details } = codedProblem('not_found', 'Barber');
@@ -33,7 +34,8 @@ function saveDate(id: number, date: string, ranges: [string, string][] | undefin
 
     const dates = Object.fromEntries(upcomingDatesOf(stored).filter(([other]) => other !== date));
     if (ranges !== undefined) dates[date] = ranges;
-    return bookingApi.saveHours({ ...resolution, id, hours: { ...stored, dates } });
+    const hours = { ...stored, dates };
+    await saveChange((resolution) => bookingApi.saveHours({ ...resolution, id, hours, revision }));
   });
 }
 

@@ -19,18 +19,31 @@ interface ServiceFormProps {
 
 type BarberTerms = Service['barber_terms'][number];
 
-/** What the form edits. Each barber's terms are a field of their own, by the barber's id. */
-type ServiceFields = Omit<Parameters<typeof bookingApi.saveService>[0], 'barber_terms'> & {
+type SentService = Parameters<typeof bookingApi.saveService>[0];
+
+/** What the form edits. Each barber's tick and terms are fields of their own, by the barber's id. */
+type ServiceFields = Omit<SentService, 'barber_ids' | 'barber_terms'> & {
+  /** Null if every barber offers the service. */
+  readonly ticks: Readonly<Record<number, boolean>> | null;
   readonly terms: Readonly<Record<number, BarberTerms>>;
 };
 
 function fieldsOf(
-  { barber_terms: own, ...service }: Service,
+  { barber_ids: ids, barber_terms: own, ...service }: Service,
   staff: readonly StaffMember[],
 ): ServiceFields {
   const usual = staff.map(({ id }) => ({ employee_id: id, minutes: null, price: null }));
-  return { ...service, terms: byBarber([...usual, ...own]) };
+  return { ...service, ticks: ids && ticksOf(ids, staff), terms: byBarber([...usual, ...own]) };
 }
+
+const requestOf = ({ ticks, terms, ...service }: ServiceFields): SentService => ({
+  ...service,
+  barber_ids: ticks && Object.entries(ticks).flatMap(([id, isTicked]) => (isTicked ? Number(id) : [])),
+  barber_terms: Object.values(terms),
+});
+
+const ticksOf = (ids: readonly number[], staff: readonly StaffMember[]): ServiceFields['ticks'] =>
+  Object.fromEntries([...staff.map(({ id }) => [id, false]), ...ids.map((id) => [id, true])]);
 
 const byBarber = (terms: readonly BarberTerms[]): ServiceFields['terms'] =>
   Object.fromEntries(terms.map((each) => [each.employee_id, each]));
@@ -45,38 +58,24 @@ function serviceIn(fields: FormValues, staff: readonly StaffMember[], isForAll: 
     minutes: Number(fields.minutes),
     cleanup_minutes: Number(fields.cleanup_minutes),
     price: readTypedPrice(fields.price),
-    barber_ids: isForAll ? null : staff.map(({ id }) => id).filter((id) => id in fields),
+    ticks: isForAll ? null : Object.fromEntries(staff.map(({ id }) => [id, id in fields])),
   };
-}
-
-function useServiceEdits(service: Service | undefined, staff: readonly StaffMember[]) {
-  const tickedIds = staff.map(({ id }) => id).filter((id) => service?.barber_ids?.includes(id));
-  const shown = service && fieldsOf({ ...service, barber_ids: service.barber_ids && tickedIds }, staff);
-
-  return useEdits(shown, async () => {
-    const stored = (await anonymousBookingApi.shop()).services.find(({ id }) => id === service?.id);
-    return stored && fieldsOf(stored, staff);
-  });
 }
 
 export function ServiceForm({ service: present, staff, saved }: ServiceFormProps) {
   const { settings } = useShop();
   const [service] = useState(present);
   const [isForAll, setForAll] = useState(service?.barber_ids == null);
-  const edits = useServiceEdits(service, staff);
+  const edits = useEdits(service && fieldsOf(service, staff), async () => {
+    const stored = (await anonymousBookingApi.shop()).services.find(({ id }) => id === service?.id);
+    return stored && fieldsOf(stored, staff);
+  });
 
   async function save(fields: FormValues): Promise<void> {
-    await edits.save(serviceIn(fields, staff, isForAll), (merge) =>
-      saveChange(async (resolution) => {
-        const { terms, ...merged } = await merge();
-        return bookingApi.saveService({
-          ...resolution,
-          ...merged,
-          id: service?.id,
-          barber_terms: Object.values(terms),
-        });
-      }),
-    );
+    await edits.save(serviceIn(fields, staff, isForAll), (merged, revision) => {
+      const request = { ...requestOf(merged), id: service?.id, revision };
+      return saveChange((resolution) => bookingApi.saveService({ ...resolution, ...request }));
+    });
     saved();
   }
 

@@ -7,6 +7,7 @@ import { anonymousBookingApi, authenApi, bookingApi } from '../session/clients.t
 import { reloadShop, useShop } from '../shop/shop.tsx';
 import { moneyText } from '../shop/shop-format.ts';
 import { saveChange } from './collisions.tsx';
+import { atCurrentRevision } from './revision.ts';
 import { ServiceForm } from './service-form.tsx';
 
 export function ShopServices() {
@@ -76,9 +77,13 @@ const durationText = ({ minutes, cleanup_minutes: cleanup }: Service): string =>
 
 /** Moves the service within the list as it is stored now. */
 async function moveUp(id: number): Promise<void> {
-  const ids = (await anonymousBookingApi.shop()).services.map((each) => each.id);
-  const index = ids.indexOf(id);
-  if (index > 0)
-    await bookingApi.orderServices({ ids: ids.toSpliced(index, 1).toSpliced(index - 1, 0, id) });
+  await atCurrentRevision(async (revision) => {
+    const stored = (await anonymousBookingApi.shop()).services.map((each) => each.id);
+    const index = stored.indexOf(id);
+    if (index < 1) return;
+
+    const ids = stored.toSpliced(index, 1).toSpliced(index - 1, 0, id);
+    await bookingApi.orderServices({ ids, revision });
+  });
   await reloadShop();
 }

@@ -1,12 +1,12 @@
 import { useState } from 'react';
+import { atCurrentRevision } from './revision.ts';
 
 interface Edits<Fields, Shown> {
   /** What the form's fields start with. It does not follow the shop while the user types. */
   readonly shown: Fields | Shown;
   /** The key of the form's fields. It changes when a save has brought in the changes of others. */
   readonly version: number;
-  /** `send` calls `merge` for each of its requests, because a question may come between two of them. */
-  save(edited: Fields, send: (merge: () => Promise<Fields>) => Promise<unknown>): Promise<void>;
+  save(edited: Fields, send: (merged: Fields, revision: string) => Promise<unknown>): Promise<void>;
 }
 
 /**
@@ -19,14 +19,12 @@ export function useEdits<Fields extends object, Shown extends Fields | undefined
 ): Edits<Fields, Shown> {
   const [{ shown, version }, setState] = useState({ shown: initial as Fields | Shown, version: 0 });
 
-  const save: Edits<Fields, Shown>['save'] = async (edited, send) => {
-    let merged = edited;
-    await send(async () => {
-      merged = withEdits(shown, edited, await load()) as Fields;
-      return merged;
+  const save: Edits<Fields, Shown>['save'] = (edited, send) =>
+    atCurrentRevision(async (revision) => {
+      const merged = withEdits(shown, edited, await load()) as Fields;
+      await send(merged, revision);
+      setState({ shown: merged, version: isSame(merged, edited) ? version : version + 1 });
     });
-    setState({ shown: merged, version: isSame(merged, edited) ? version : version + 1 });
-  };
   return { shown, version, save };
 }
 

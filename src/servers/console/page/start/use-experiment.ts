@@ -25,7 +25,7 @@ const unsentAfterMs = 8_000;
 
 const unsentText =
   'Your press has not reached the console yet. A browser has only six connections for all its tabs, ' +
-  "so close the console's Logs, or the tab of another experiment.";
+  'so close a tab of the console or of another experiment.';
 
 /** Follows an experiment. It ends with its event stream, so leaving the page heals its faults. */
 export function useExperiment(streamPath: string): LiveExperiment {

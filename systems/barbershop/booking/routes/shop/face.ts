@@ -12,15 +12,18 @@ import {
   type StoredPicture,
   storePicture,
 } from '../../store/pictures.ts';
+import { requireRevision } from '../../store/revision.ts';
 import { readLegalTexts, readLogo, updateFace } from '../../store/shop.ts';
 
 export const faceHandlers = {
-  saveFace: ({ colour, about, ...texts }, { tx }) =>
-    updateFace(tx, {
+  async saveFace({ colour, about, revision, ...texts }, { tx }) {
+    await requireRevision(tx, revision);
+    await updateFace(tx, {
       ...texts,
       ...(about !== undefined && { about }),
       colour: JSON.stringify(colour && shadesOf(colour)),
-    }),
+    });
+  },
 
   legalTexts: (_, { database }) => readLegalTexts(database),
 

@@ -23,6 +23,7 @@ import { isUserErased } from '../../store/deletions.ts';
 import { removeHours, storeHours } from '../../store/hours.ts';
 import { storeMailTest } from '../../store/mail-readiness.ts';
 import { deletePicture } from '../../store/pictures.ts';
+import { readRevision, requireRevision } from '../../store/revision.ts';
 import { deleteService, orderServices, storeService } from '../../store/services.ts';
 import { readFace, readLetterhead, readShopUid } from '../../store/shop.ts';
 import { shownVisits } from '../../views.ts';
@@ -51,18 +52,23 @@ export const shopHandlers = {
     };
   },
 
-  saveSettings: ({ keep_ids, cancel_ids, cancel_reason, ...given }, context) =>
-    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, (tx, roster) =>
+  shopRevision: async (_, { database }) => ({ revision: await readRevision(database) }),
+
+  saveSettings: ({ keep_ids, cancel_ids, cancel_reason, revision, ...given }, context) =>
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason, revision }, (tx, roster) =>
       saveSettings(tx, given, roster, context),
     ),
 
-  saveService: ({ keep_ids, cancel_ids, cancel_reason, id, ...service }, context) =>
-    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, (tx, roster) => {
+  saveService: ({ keep_ids, cancel_ids, cancel_reason, revision, id, ...service }, context) =>
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason, revision }, (tx, roster) => {
       for (const own of service.barber_terms ?? []) requireMember(roster, own.employee_id);
       return storeService(tx, id, service);
     }),
 
-  orderServices: ({ ids }, { tx }) => orderServices(tx, ids),
+  async orderServices({ ids, revision }, { tx }) {
+    await requireRevision(tx, revision);
+    await orderServices(tx, ids);
+  },
 
   removeService: (input, context) => changeShop(context, input, (tx) => deleteService(tx, input.id)),
 
@@ -140,12 +146,13 @@ function requireMember({ staff }: Roster, id: number): StaffMember {
 
 async function changeShop(
   context: BookingContext,
-  resolution: Resolution,
+  { revision, ...resolution }: Resolution & { readonly revision?: string | undefined },
   change: ShopChange,
   leavingId?: number,
 ): Promise<ChangeResult> {
   const roster = await fetchRoster(context);
-  const { isSaved, affected } = await applyShopChange(context, roster, resolution, change, leavingId);
+  const checked: ShopChange = (tx) => requireRevision(tx, revision).then(() => change(tx, roster));
+  const { isSaved, affected } = await applyShopChange(context, roster, resolution, checked, leavingId);
   if (!isSaved) await fillAccountNames(context);
 
   return {
