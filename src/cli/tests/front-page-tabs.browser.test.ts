@@ -93,12 +93,6 @@ it('names the tabs to close, lets steps run, and lists their cuts in Overview', 
   expect(await stalled).toContain('As expected.');
   expect(await hint.count()).toBe(0);
 
-  await tabs[0]
-    .getByRole('region', { name: 'Messages' })
-    .getByText(/never arrived at kvs-3/)
-    .first()
-    .waitFor();
-
   await tabs[0].close();
   await stepsIn(fifth).waitFor();
   await events.getByText(/Healed: .*kvs-3 is cut off from kvs-1/).waitFor();
@@ -122,6 +116,21 @@ it('starts no cut or drill while a process is stopped, and drops the refusal onc
   await run.click();
   await notice.waitFor({ state: 'detached' });
   await folder.run('drill', 'stop');
+});
+
+it('names the message of a replay that never arrived, and its receiver', async () => {
+  const tab = await (await newWindow())('/start/kvs');
+  // No step of this experiment loses a message reliably.
+  await tab.route('**/replay', async (route) => {
+    const json = await (await route.fetch()).json();
+    for (const entry of json.entries) if (entry.label === 'PUT') entry.fate = 'lost';
+    await route.fulfill({ json });
+  });
+
+  await press(tab, 1);
+  const messages = tab.getByRole('region', { name: 'Messages' });
+  await messages.getByText('The message “PUT” never arrived at kvs-1.').waitFor();
+  await tab.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
 it('folds the attempts of a trace, and says "No log lines" only once they have loaded', async () => {

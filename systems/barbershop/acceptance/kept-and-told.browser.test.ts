@@ -21,8 +21,8 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-async function come(path, username = undefined, locale = 'en-GB') {
-  const visitor = await BrowserUser.come(shop.gateway, browser, 390, locale);
+async function come(path, username = undefined, { locale = 'en-GB', width = 390 } = {}) {
+  const visitor = await BrowserUser.come(shop.gateway, browser, width, locale);
   onTestFinished(() => visitor.context.close());
   await visitor.context.addInitScript((offsetMs) => {
     const { now } = Date;
@@ -45,14 +45,7 @@ async function newCustomer(username) {
   return customer;
 }
 
-async function ownerAtCalendar(days) {
-  const olga = await come(`/calendar?date=${shop.date(days)}`, 'olga');
-  await olga.page.setViewportSize({ width: 1280, height: 740 });
-  await olga.page.getByRole('link', { name: 'Account' }).waitFor();
-  await olga.page.reload();
-  return olga;
-}
-
+const ownerAtCalendar = (days) => come(`/calendar?date=${shop.date(days)}`, 'olga', { width: 1280 });
 const visitsIn = (page) => page.locator('.track').getByRole('button', { name: 'Walk-in' });
 const dialogCloses = ({ page }) => page.getByRole('dialog').waitFor({ state: 'hidden' });
 
@@ -249,7 +242,7 @@ it("offers the desk no time and no visit of the former day while another's load"
 it('warns of the cut-off on the page of a held time, and writes no second full stop', async () => {
   await hold(shop, barber, '16:00', 'gus@example.com', { starts_at: shop.at('16:00', 0) });
   const { id, token } = (await shop.mail.next('gus@example.com', 'Please confirm')).access;
-  const guest = await come(`/visit/${id}#${token}`, undefined, 'en-CA');
+  const guest = await come(`/visit/${id}#${token}`, undefined, { locale: 'en-CA' });
   await guest.inspect('held-past-cutoff', 'This time is so soon');
   expect(await guest.page.getByText('We hold it until').innerText()).toMatch(/p\.m\.$/);
 });
