@@ -97,8 +97,8 @@ function asOneTimestamp(operands: readonly Operand[]): readonly Operand[] {
 }
 
 /**
- * A given date, midnight or prefix sorts just before its instant. So it never equals a timestamp, and a prefix
- * bounds one only if the comparison divides there too, and not at `wrongSplit`.
+ * A given date, midnight or prefix sorts just before its instant. So it never equals a timestamp, and a
+ * prefix bounds one only if the comparison divides there too, and not at `wrongSplit`.
  */
 function withBoundJudged(operand: Operand, split: Split, wrongSplit: Split): Operand {
   const { format } = operand;
