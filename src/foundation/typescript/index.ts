@@ -5,4 +5,4 @@ export { loadThroughModuleHooks, resolveThroughModuleHooks } from './hook-chain.
 export { enableTypeScript } from './hooks.ts';
 export { requiredSourceFile } from './require.ts';
 export { isSourceFile, resolveSourceFile } from './resolve.ts';
-export { namesDeclaredBy, withoutSourcePhase } from './shape.ts';
+export { namesDeclaredBy, parseImportsAndExports, withoutSourcePhase } from './shape.ts';

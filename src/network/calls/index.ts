@@ -46,6 +46,7 @@ export {
   CallResponse,
   type ResponseHeaders,
 } from './http/response.ts';
+export { loadUndiciPoolClass } from './http/undici.ts';
 export { overrideResponse } from './http/verdict.ts';
 export { limits } from './limits.ts';
 export { takesForwarded } from './link/connections.ts';

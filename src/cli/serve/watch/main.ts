@@ -4,10 +4,9 @@
 import { on } from 'node:events';
 import type { Socket } from 'node:net';
 import { dirname, resolve } from 'node:path';
-import { parse } from 'acorn';
 import { runProcess } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { isHoldfastModule, stripTypes } from '../../../foundation/typescript/index.ts';
+import { isHoldfastModule } from '../../../foundation/typescript/index.ts';
 import { loadTopology, type Topology } from '../../../operations/topology/index.ts';
 import { MultiServiceProcess, planServicePlacement } from '../../../servers/serve/index.ts';
 import { tableTypesFileOf } from '../../db-types.ts';
@@ -16,6 +15,7 @@ import { postgresRequestExtras } from '../../up/postgres-requests.ts';
 import { ModuleLinker } from '../../up/watch/linker.ts';
 import { addressOf } from '../address.ts';
 import { forDevelopment, ignoredDataVariables } from './topology.ts';
+import { warmUp } from './warm-up.ts';
 import type { ServerCommand, ServerReport } from './wire.ts';
 
 type LoadCommand = Extract<ServerCommand, { type: 'load' }>;
@@ -35,12 +35,6 @@ async function nextCommand(type: ServerCommand['type']): Promise<ServerCommand |
     if (message?.type === type) return message;
   }
   return undefined;
-}
-
-/** Does ahead of the save what every project needs. */
-async function warmUp(): Promise<void> {
-  await import('../../../application/api/index.ts');
-  parse(stripTypes('export const ready: boolean = true;'), { ecmaVersion: 'latest', sourceType: 'module' });
 }
 
 async function fail(error: Error): Promise<never> {
