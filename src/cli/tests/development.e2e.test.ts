@@ -195,7 +195,7 @@ it('--watch follows an import into a folder that is created later, or replaced',
   await served().toBe('200 43');
 });
 
-it('--watch says how to apply a new SQL migration, and does not apply it', async () => {
+it('--watch says how to apply a new SQL migration, and refreshes the types after that restart', async () => {
   const { folder } = project();
   const database = "database: { migrations: migrationsIn('sql') }";
   const imports = `import { migrationsIn } from '${import.meta.resolve('holdfast')}';`;
@@ -212,4 +212,10 @@ it('--watch says how to apply a new SQL migration, and does not apply it', async
 
   rmSync(join(folder.path, 'sql/002_second.sql'));
   await up.sees(/sql.002_second\.sql has been removed/);
+
+  folder.write('front.tables.ts', '// Written by `holdfast db types`.\n');
+  folder.write('sql/002_second.sql', 'CREATE TABLE second (n INTEGER);');
+  await folder.run('restart', 'front');
+  await up.sees(/front\.tables\.ts has the new table types/, watchTimeoutMs);
+  expect(readFileSync(join(folder.path, 'front.tables.ts'), 'utf8')).toContain('second');
 });

@@ -57,6 +57,7 @@ async function linkProject({ project, replacesAnother }: LoadCommand): Promise<T
   };
   const gatewaySources = (modules: readonly string[]) => ({
     service: 'gateway',
+    tableTypesFile: undefined,
     files: linker.filesOf([configFile, ...modules]),
   });
 

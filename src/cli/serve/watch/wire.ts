@@ -23,7 +23,7 @@ export type ServerCommand =
 export interface ServiceSources {
   readonly service: string;
   readonly files: readonly string[];
-  readonly tableTypesFile?: string | undefined;
+  readonly tableTypesFile: string | undefined;
 }
 
 /** A process that cannot load or start prints why, and exits. */

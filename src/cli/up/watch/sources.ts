@@ -107,7 +107,7 @@ export async function reloadConfig(
 
 /** Runs `holdfast db types` for the services with generated types. Resolves to a line for each change. */
 export async function refreshTableTypes(
-  candidates: readonly { readonly service: string; readonly tableTypesFile?: string | undefined }[],
+  candidates: readonly { readonly service: string; readonly tableTypesFile: string | undefined }[],
   configFile: string,
   bounds?: RunBounds,
 ): Promise<string[]> {
