@@ -69,7 +69,7 @@ export async function measureServeReloadMs(project: string, serviceCount: number
   );
   await serve.msUntil(/Watching for changes/);
 
-  return medianMsOfEdits(async () => {
+  return await medianMsOfEdits(async () => {
     editFile(project, 'app/contracts.ts');
     await serve.msUntil(/listening/);
     await serve.request('/mail/ada@example.com');
@@ -82,7 +82,7 @@ export async function measureFloorReloadMs(project: string): Promise<number> {
   await using server = new ProjectProgram(project, ['--watch', 'floor/main.ts'], port, { PORT: `${port}` });
   await server.msUntil(/listening/);
 
-  return medianMsOfEdits(async () => {
+  return await medianMsOfEdits(async () => {
     editFile(project, 'floor/contracts.ts');
     await server.msUntil(/listening/);
     await server.request('/mail/ada@example.com');
