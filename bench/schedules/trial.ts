@@ -72,7 +72,9 @@ async function measure(): Promise<SchedulerTrial> {
 try {
   const trial = await measure();
   await new Promise((resolve) => process.send?.(trial, resolve));
-} finally {
-  await scheduler.remove();
+} catch (error) {
+  // A thrown error would not end the process, because DBOS's `remove` ignores uncaught exceptions.
+  console.error(error);
 }
+await scheduler.remove();
 process.exit();
