@@ -17,8 +17,16 @@ export const pageOptions: KnownOptions<PageOptions> = {
   reverse: true,
 };
 
+const isValueOfType = {
+  TEXT: isStorableKey,
+  INTEGER: (value: unknown): boolean => Number.isInteger(value) && Math.abs(value as number) < 2 ** 31,
+  BIGINT: Number.isSafeInteger,
+};
+
+type ColumnType = keyof typeof isValueOfType;
+
 /** The columns that order a list, with their SQL types. The first is `grp`, and together they are unique. */
-export type ListOrder<Row> = { readonly [Column in keyof Row]?: 'TEXT' | 'BIGINT' };
+export type ListOrder<Row> = { readonly [Column in keyof Row]?: ColumnType };
 
 /** The SQL for one page. Each `:name` in it stands for `values.name`. */
 export interface PageSql {
@@ -33,7 +41,7 @@ export interface PageSql {
 export class PageRequest<Row> {
   /** Undefined if the list has all groups. */
   readonly group: string | undefined;
-  readonly #order: readonly [column: string & keyof Row, type: string][];
+  readonly #order: readonly [column: string & keyof Row, type: ColumnType][];
   readonly #limit: number;
   readonly #isReversed: boolean;
   readonly #position: readonly unknown[] | undefined;
@@ -44,7 +52,7 @@ export class PageRequest<Row> {
     options: PageOptions,
   ) {
     this.group = groupOfScope(definition, options);
-    this.#order = Object.entries(order) as [string & keyof Row, string][];
+    this.#order = Object.entries(order) as [string & keyof Row, ColumnType][];
     this.#limit = checkWholeNumber('limit', options.limit ?? defaultLength, lengthMax);
     this.#isReversed = options.reverse === true;
     this.#position = options.cursor === undefined ? undefined : this.#parse(options.cursor);
@@ -102,9 +110,7 @@ export class PageRequest<Row> {
     const position = jsonOrUndefined(Buffer.from(String(cursor), 'base64url').toString());
     const fits = (values: readonly unknown[]): boolean =>
       values.length === this.#order.length &&
-      this.#order.every(([, type], n) =>
-        (type === 'TEXT' ? isStorableKey : Number.isSafeInteger)(values[n]),
-      );
+      this.#order.every(([, type], n) => isValueOfType[type](values[n]));
 
     if (Array.isArray(position) && fits(position)) return position;
     throw new HoldfastError('invalid_argument', 'The cursor is not one of this list: start without it.');

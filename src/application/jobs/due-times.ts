@@ -2,6 +2,7 @@ import { Cron } from 'croner';
 import { describeError } from '../../foundation/std/index.ts';
 import { refuseAmbiguousSchedule } from './cron-dialects.ts';
 import { refuse } from './errors.ts';
+import { limits } from './limits.ts';
 import type { ScheduleTiming } from './options.ts';
 
 export interface ScheduleDueTimes {
@@ -26,24 +27,40 @@ export function scheduleDueTimesOf(name: string, timing: ScheduleTiming, nowMs: 
 
   try {
     // Croner would read a text with a colon as the date of a single run, and its message offers seven fields.
-    const hasFields = cron.trim().startsWith('@') || [5, 6].includes(cron.trim().split(/\s+/).length);
+    const hasFields = /^@\w+$/.test(cron.trim()) || [5, 6].includes(cron.trim().split(/\s+/).length);
     if (cron.includes(':') || !hasFields) throw new Error('It must have five or six fields.');
     refuseAmbiguousSchedule(cron, timeZone);
 
-    const parsed = new Cron(cron, {
-      timezone: timeZone,
-      mode: '5-or-6-parts',
-      sloppyRanges: true,
-      fixedTimeRule: 'no-wildcard',
-    });
-    const after = (atMs: number): number => parsed.nextRun(new Date(atMs))?.getTime() ?? Infinity;
-    if (after(nowMs) === Infinity) throw new Error('It is never due.');
+    const parsed = parseCron(cron, timeZone);
+    if (isNeverDue(cron, timeZone, nowMs)) throw new Error('It is never due.');
 
+    const after = (atMs: number): number => parsed.nextRun(new Date(atMs))?.getTime() ?? Infinity;
     return { text, after };
   } catch (error) {
     const reason = describeError(error).replace('CronPattern: ', '');
     return refuse(`The schedule ${name} cannot use "${cron}" in ${timeZone}: ${reason}`);
   }
+}
+
+const parseCron = (cron: string, timezone: string): Cron =>
+  new Cron(cron, { timezone, sloppyRanges: true, fixedTimeRule: 'no-wildcard' });
+
+/**
+ * An expression may match only the hour that summer time skips. Croner would try each of its seconds for 400
+ * years, and block the process for half a minute. So this searches whole minutes, and fewer years.
+ */
+function isNeverDue(cron: string, timeZone: string, nowMs: number): boolean {
+  const fields = cron.trim().split(/\s+/);
+  const isNickname = fields.length === 1;
+  if (isNickname) return false;
+
+  // Both spell second 0. A wildcard must stay one, because a fixed time runs even if it is skipped.
+  const hasWildcardSeconds = fields.length === 6 && /[*/?]/.test(fields[0] as string);
+  const second = hasWildcardSeconds ? '*/60' : '0';
+
+  const now = new Date(nowMs);
+  const years = `1-${now.getUTCFullYear() + limits.dueWithinYearsMax}`;
+  return parseCron([second, ...fields.slice(-5), years].join(' '), timeZone).nextRun(now) === null;
 }
 
 /**

@@ -79,6 +79,8 @@ export const limits = {
   /** The least time between due times that an application may set without `allowSubMinute`. */
   scheduleIntervalMsMin: 60_000,
   cronLengthMax: 1_000,
+  /** The rarest date, 29 February on a given weekday, comes again after at most this many years. */
+  dueWithinYearsMax: 40,
   /** An instance caches this many parsed expressions, and this many due times of each. */
   parsedTimingsMax: 1_000,
   recentDueTimesMax: 4,

@@ -56,7 +56,7 @@ const selectsByState: Readonly<Record<JobState, readonly string[]>> = {
 };
 
 /** A job keeps its position when it starts and when it ends. Only a later due time moves it. */
-const jobOrder: ListOrder<FoundRow> = { grp: 'TEXT', rank: 'BIGINT', due: 'BIGINT', id: 'TEXT' };
+const jobOrder: ListOrder<FoundRow> = { grp: 'TEXT', rank: 'INTEGER', due: 'BIGINT', id: 'TEXT' };
 const scheduleOrder: ListOrder<KeyedScheduleRow> = { grp: 'TEXT', key: 'TEXT' };
 
 /** The application's reads of one job type, inside or outside a transaction. */

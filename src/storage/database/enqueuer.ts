@@ -59,7 +59,8 @@ export interface TransactionalJobs extends JobReads {
   cancelJob(job: Enqueueable, key: string): Promise<boolean>;
   /**
    * Repeats a job with this payload, or changes the schedule that has the key. Rejects with
-   * `invalid_argument` for a wrong expression or time zone, and a transaction can then go on.
+   * `invalid_argument` for a wrong expression or time zone, and with `already_exists` if the key is that of
+   * another group's schedule. A transaction can then go on.
    */
   schedule<Payload>(
     job: Enqueueable<Payload>,

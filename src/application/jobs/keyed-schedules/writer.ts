@@ -5,14 +5,24 @@ import { RowBatcher, storedKeyOf } from '../../background/index.ts';
 import { firstDueTimeAfterChange } from '../due-runs.ts';
 import type { JobEnqueuer } from '../enqueue.ts';
 import { jobPayloadColumnsOf } from '../enqueue-arguments.ts';
-import { storedJobNameOf } from '../job.ts';
+import { type JobType, storedJobNameOf } from '../job.ts';
 import { cancelJobs } from '../removal.ts';
 import type { KeyedScheduleRow } from '../schema.ts';
 import type { JobStore, RunSql } from '../store.ts';
+import { decodeJobPayload } from '../stored-values.ts';
 import type { KeyedScheduleFiring } from './firing.ts';
 import { checkScheduleOptionNames } from './timings.ts';
 
 type WantedSchedule = Pick<KeyedScheduleRow, 'name' | 'key' | 'grp' | 'payload' | 'timing' | 'next'>;
+
+/** One call of `schedule`. */
+interface ScheduleWrite {
+  readonly id: string;
+  readonly type: JobType;
+  readonly wanted: WantedSchedule;
+  /** The write sets this if it has left the schedule of another group as it was. */
+  isKeyTaken?: boolean;
+}
 
 const wantedTypes = {
   name: 'TEXT',
@@ -34,19 +44,19 @@ export class KeyedScheduleWriter {
   readonly #store: JobStore;
   readonly #enqueuer: JobEnqueuer;
   readonly #firing: KeyedScheduleFiring;
-  readonly #batcher: RowBatcher<WantedSchedule & { readonly id: string }>;
+  readonly #batcher: RowBatcher<ScheduleWrite>;
 
   constructor(store: JobStore, enqueuer: JobEnqueuer, firing: KeyedScheduleFiring, clock: Clock) {
     this.#store = store;
     this.#enqueuer = enqueuer;
     this.#firing = firing;
-    this.#batcher = new RowBatcher(clock, async (schedules) => {
-      await store.transaction((query) => this.#upsert(query, schedules));
-      return new Set(schedules.map(idOf));
+    this.#batcher = new RowBatcher(clock, async (writes) => {
+      await store.transaction((query) => this.#upsert(query, writes));
+      return new Set(writes.map(({ id }) => id));
     });
   }
 
-  /** Resolves to the error if the timing is refused. Nothing has been written then. */
+  /** Resolves to the error if the timing or the key is refused. Nothing has been changed then. */
   async set(
     job: { readonly name: string },
     payload: unknown,
@@ -71,15 +81,16 @@ export class KeyedScheduleWriter {
 
     const next = timings.parse(name, timing, nowMs).times.after(nowMs);
     const wanted = { ...columns, name, key, timing, next };
+    const write: ScheduleWrite = { id: idOf(wanted), type, wanted };
     if (within === undefined) {
       // A batch takes one write for each key, and leaves the others to later batches.
-      while (!(await this.#batcher.add({ ...wanted, id: idOf(wanted) })));
+      while (!(await this.#batcher.add(write)));
       this.onCommit(name, next);
     } else {
-      await this.#upsert(this.#store.within(within.tx), [wanted]);
+      await this.#upsert(this.#store.within(within.tx), [write]);
       within.onCommit.push(() => this.onCommit(name, next));
     }
-    return undefined;
+    return write.isKeyTaken ? keyTakenError(type, key) : undefined;
   }
 
   async remove(
@@ -104,8 +115,8 @@ export class KeyedScheduleWriter {
    * A no-op update locks and returns a row that exists. Unlike a SELECT, that does not conflict with the
    * serializable transactions that add other schedules.
    */
-  async #upsert(query: RunSql, schedules: readonly WantedSchedule[]): Promise<void> {
-    const rows = schedules.map((wanted) => wantedColumns.map((column) => wanted[column]));
+  async #upsert(query: RunSql, writes: readonly ScheduleWrite[]): Promise<void> {
+    const rows = writes.map(({ wanted }) => wantedColumns.map((column) => wanted[column]));
     const stored = await query<KeyedScheduleRow>(
       `INSERT INTO holdfast_job_schedules AS keyed (service, ${wantedColumns.join()}, wake, computed)
         SELECT :service, given.*, next, :nowMs FROM ${this.#store.givenRows(wantedTypes)} WHERE true
@@ -114,9 +125,15 @@ export class KeyedScheduleWriter {
       { rows: JSON.stringify(rows), nowMs: this.#store.nowMs() },
     );
 
-    const wantedById = new Map(schedules.map((wanted) => [idOf(wanted), wanted]));
+    const writeById = new Map(writes.map((write) => [write.id, write]));
     for (const row of stored) {
-      const wanted = wantedById.get(idOf(row)) as WantedSchedule;
+      const write = writeById.get(idOf(row)) as ScheduleWrite;
+      const { type, wanted } = write;
+
+      const owner = row.grp === wanted.grp ? row.grp : await currentGroupOf(type, row);
+      write.isKeyTaken = owner !== '' && owner !== wanted.grp;
+      if (write.isKeyTaken) continue;
+
       const isSame =
         row.timing === wanted.timing && row.payload === wanted.payload && row.grp === wanted.grp;
       if (!isSame) await this.#change(query, row, wanted);
@@ -143,6 +160,24 @@ export class KeyedScheduleWriter {
     );
   }
 }
+
+/** A release may have added, changed or removed `group` since the row was stored, so its payload decides. */
+async function currentGroupOf(type: JobType, row: KeyedScheduleRow): Promise<string> {
+  if (type.group === undefined) return '';
+
+  try {
+    return String(type.group((await decodeJobPayload(type, row.payload)) as never));
+  } catch {
+    return row.grp;
+  }
+}
+
+const keyTakenError = ({ name }: JobType, key: string): HoldfastError =>
+  new HoldfastError(
+    'already_exists',
+    `Another group has the schedule of ${name} with the key ${key}. ` +
+      'All groups share the keys, so include the group in the key. To move a schedule, unschedule it first.',
+  );
 
 function haveSameTimes(timing: string, otherTiming: string): boolean {
   const one = JSON.parse(timing);

@@ -48,6 +48,7 @@ export function defineKeyedScheduleAcceptanceTests(database): void {
   }
 
   describe('setting keyed schedules', () => setting(start));
+  describe('the groups of keyed schedules', () => groups(start));
   describe('the overlap of keyed schedules', () => overlap(start));
   describe('the ends of keyed schedules', () => ending(start));
   describe('keyed schedules after downtime', () => downtime(start));
@@ -112,6 +113,7 @@ function setting(start): void {
       [{ cron: 'mondays' }, 'five or six fields'],
       [{ cron: '61 * * * *' }, 'minute: 61'],
       [{ cron: '0 0 30 2 *' }, 'never due'],
+      [{ cron: '* * 2 * 3 0L', timeZone: 'Europe/Berlin' }, 'never due'],
       [{ cron: '0 0 * * \0' }, 'cannot use'],
       [{ cron: `${'1,'.repeat(1_000)}1 * * * *` }, '1000 characters'],
       [{ cron: 8 }, 'needs either cron'],
@@ -135,6 +137,34 @@ function setting(start): void {
     const rest = await shop.db().listSchedules(Digest, { allGroups: true, cursor });
     expect([...items, ...rest.items].map(({ key }) => key)).toEqual(['b', 'c']);
     await expect(shop.set('a', { timezone: 'UTC' })).rejects.toThrow('timeZone');
+  });
+}
+
+function groups(start): void {
+  it('refuses the key of another group, until that schedule is removed', async () => {
+    const shop = await start();
+    const shared = { key: 'weekly' };
+    const sets = await Promise.allSettled([shop.set('a', shared), shop.set('b', shared), shop.set('c')]);
+    expect(sets.map(({ reason }) => reason?.code)).toEqual([undefined, 'already_exists', undefined]);
+    await shop.runAt(1);
+
+    await shop.transact(async (tx) => {
+      await expect(shop.set('b', shared, tx)).rejects.toThrow('include the group in the key');
+      await tx.unschedule(Digest, 'weekly');
+      await shop.set('b', shared, tx);
+    });
+    await shop.runAt(2);
+    expect(shop.runs.sort()).toEqual(['a 1', 'b 2', 'c 1', 'c 2']);
+  });
+
+  it.each(['', 'former'])('lets only its owner set a schedule stored with the group "%s"', async (grp) => {
+    const shop = await start();
+    await shop.set('a');
+    await shop.db().updateTable('holdfast_job_schedules').set({ grp }).execute();
+
+    await expect(shop.set('b', { key: 'a' })).rejects.toMatchObject({ code: 'already_exists' });
+    await shop.set('a');
+    expect(await shop.find('a')).toMatchObject({ group: 'a' });
   });
 }
 

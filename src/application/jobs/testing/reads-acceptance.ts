@@ -196,10 +196,11 @@ function lists(start): void {
     }
     await expect(db.listJobs(IntegerTestJob, { group: 1 })).rejects.toThrow('has no groups');
 
-    const forged = Buffer.from('["0",0,"x","y"]').toString('base64url');
+    const forged = (position) => Buffer.from(JSON.stringify(position)).toString('base64url');
     for (const bad of [
       { cursor: '!' },
-      { cursor: forged },
+      { cursor: forged(['0', 0, 'x', 'y']) },
+      { cursor: forged(['0', 2 ** 31, 0, 'y']) },
       { limit: 0 },
       { limit: 1_001 },
       { state: 'gone' },
