@@ -427,6 +427,8 @@ it("begins a customer's page with their figures, and books the last visit again"
     (await owner.page.locator('.form-end').boundingBox()).y,
   );
   await owner.submit({ Date: shop.date(6), Time: '15:00' }, 'Add booking');
+  // The form shows that time too, before it is saved.
+  await owner.page.locator('.customer-overview').getByText('13 Jan, 15:00').waitFor();
   await owner.inspect('customer', '13 Jan, 15:00');
   const facts = (await owner.page.locator('.customer-overview').innerText()).replace(/\s+/g, ' ');
   expect(facts).toMatch(/13 Jan, 15:00 Cut with Max.*2 Jan, 10:00.*Visits 2 No-shows 1 Total spent €64$/);
