@@ -77,7 +77,8 @@ export function consoleService(): ServiceDefinition {
       addApiFormRequestRoute(app, instanceClient, audit);
       addPageRoutes(app);
       const parts = { platform, control, poller, audit, log, onDrain, hasToken, clusterKey: place.key };
-      addFrontPageRoutes(app, frontPage && { ...frontPage, ...parts, drills });
+      const startedAs = env.variables.HOLDFAST_STARTED_AS;
+      addFrontPageRoutes(app, frontPage && { ...frontPage, ...parts, drills, startedAs });
 
       poller.start();
       drills.follow();

@@ -16,6 +16,8 @@ const loggedFailures = new Set<string>();
 
 interface FrontPageOptions extends Omit<LiveRouteOptions, 'control' | 'dataFolder'>, FrontPageSettings {
   readonly control: SupervisorControlAddress | undefined;
+  /** The value of `HOLDFAST_STARTED_AS`. */
+  readonly startedAs: string | undefined;
   hasToken(request: FastifyRequest): boolean;
 }
 
@@ -29,7 +31,7 @@ export function addFrontPageRoutes(app: FastifyInstance, options: FrontPageOptio
     return;
   }
 
-  const { control, dataFolder, gatewayPort, systems, hasToken } = options;
+  const { control, dataFolder, gatewayPort, systems, startedAs, hasToken } = options;
 
   for (const path of frontPageRoutes) {
     app.get(path, withoutToken, (_, reply) => sendFile(reply, builtPageFolder, '/start/index.html'));
@@ -44,6 +46,7 @@ export function addFrontPageRoutes(app: FastifyInstance, options: FrontPageOptio
       access: isLocal ? localAccess : 'deployed',
       // Under `up`, services write this host into their links, and a browser keeps a session for each host.
       gatewayUrl: gatewayPort ? `http://${isLocal ? '127.0.0.1' : 'localhost'}:${gatewayPort}` : null,
+      packageManager: startedAs?.startsWith('pnpm ') ? 'pnpm' : 'npm',
       systems: await Promise.all(systems.map((system) => overviewOf(system, options))),
     };
   });

@@ -12,6 +12,8 @@ export interface FrontPageOverview {
   /** `live` allows experiments and demos. The others say why there is only the introduction. */
   readonly access: 'live' | 'token-needed' | 'deployed';
   readonly gatewayUrl: string | null;
+  /** Only its name is sent, because the command that started Holdfast may contain a path. */
+  readonly packageManager: 'npm' | 'pnpm';
   readonly systems: readonly SystemOverview[];
 }
 

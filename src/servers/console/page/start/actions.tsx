@@ -1,5 +1,6 @@
 import { type ReactNode, useEffect, useRef } from 'react';
 import type { ActionOutcome, ActionView, ExperimentFrame } from '../../showcase/wire.ts';
+import { WithCommands } from './commands.tsx';
 import type { LiveExperiment } from './use-experiment.ts';
 import type { ReplayPlayer } from './use-replay.ts';
 
@@ -147,7 +148,7 @@ function Outcome(props: ActionProps<ActionView | undefined> & { verdict?: string
   return (
     <output ref={output} className="outcome" data-state={state}>
       {verdict && <b>{verdict} </b>}
-      {state === 'running' ? 'Running…' : action?.outcome?.text}
+      {state === 'running' ? 'Running…' : <WithCommands text={action?.outcome?.text ?? ''} />}
       {obstacles.length > 0 &&
         ` Broken at that moment: ${obstacles.join('; ')}. “Heal everything” ends that.`}
     </output>

@@ -3,6 +3,7 @@ import type { FrontPageOverview } from '../../showcase/wire.ts';
 import { limits } from '../limits.ts';
 import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { usePath } from '../place.ts';
+import { PackageManagerContext } from './commands.tsx';
 import { DemoPage } from './demo.tsx';
 import { ExperimentPage } from './experiment.tsx';
 import { Introduction } from './introduction.tsx';
@@ -44,7 +45,11 @@ export function FrontPageApp(): ReactNode {
       </header>
       <main>
         <Problem text={trouble} />
-        {overview && <Screen path={path} overview={overview} />}
+        {overview && (
+          <PackageManagerContext value={overview.packageManager}>
+            <Screen path={path} overview={overview} />
+          </PackageManagerContext>
+        )}
       </main>
     </>
   );

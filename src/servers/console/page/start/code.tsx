@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import type { CodeView, SourceFileView } from '../../showcase/wire.ts';
 import { useConsoleFetch } from '../live/use-response.ts';
+import { Command } from './commands.tsx';
 import { Problem } from './problem.tsx';
 import { revealWithin } from './reveal.ts';
 import { SourceText } from './source-text.tsx';
@@ -50,7 +51,7 @@ function SourceFile({ file, isOpen, marked }: SourceFileProps): ReactNode {
 }
 
 function Change({ change }: Pick<CodeView, 'change'>): ReactNode {
-  const restart = <code>npx holdfast restart {change.restart}</code>;
+  const restart = <Command text={`npx holdfast restart ${change.restart}`} />;
   return (
     <>
       <h3>One change to try</h3>
@@ -61,7 +62,7 @@ function Change({ change }: Pick<CodeView, 'change'>): ReactNode {
           <ins>{change.to}</ins>
         </li>
         <li>
-          Run {restart}, or start with <code>npm start -- --watch</code>, which restarts what an edit
+          Run {restart}, or start with <Command text="npm start -- --watch" />, which restarts what an edit
           affects.
         </li>
         <li>Run the steps again. {change.effect}</li>
@@ -69,7 +70,8 @@ function Change({ change }: Pick<CodeView, 'change'>): ReactNode {
           To undo it, put the line back, or run <code>git restore {change.path}</code> in a clone, and
           restart again.{' '}
           {change.damagesData ? 'The wrong data stays. To reset it' : 'To reset the data as well'}, stop{' '}
-          <code>npm start</code>, and delete the folder <code>.holdfast</code> with the data of all systems.
+          <Command text="npm start" />, and delete the folder <code>.holdfast</code> with the data of all
+          systems.
         </li>
       </ol>
       <a href="/start/manual/guides/ideas.md">All the ideas, with their files and papers</a>

@@ -1,11 +1,13 @@
 import type { ReactNode } from 'react';
 import type { FrontPageOverview, SystemOverview } from '../../showcase/wire.ts';
+import { Command } from './commands.tsx';
 import { DemoSummary } from './demo.tsx';
 import { experimentsOf } from './listing.ts';
 import { Problem } from './problem.tsx';
 
 export function Introduction({ overview }: { readonly overview: FrontPageOverview }): ReactNode {
   const { access, systems } = overview;
+  const start = <Command text="npm start" />;
   return (
     <>
       <div className="intro">
@@ -17,15 +19,14 @@ export function Introduction({ overview }: { readonly overview: FrontPageOvervie
       </div>
       {access === 'token-needed' && (
         <p className="notice">
-          The experiments and the inbox need your token. Open the address that <code>npm start</code>{' '}
-          printed after “See it all”. Or open the one that <code>npx holdfast console</code> prints, and
-          come back here.
+          The experiments and the inbox need your token. Open the address that {start} printed after “See it
+          all”. Or open the one that <Command text="npx holdfast console" /> prints, and come back here.
         </p>
       )}
       {access === 'deployed' && (
         <p className="notice">
-          This is a deployment, so nothing can be broken from here. For the experiments, run{' '}
-          <code>npm start</code> in the project, and open the address that it prints.
+          This is a deployment, so nothing can be broken from here. For the experiments, run {start} in the
+          project, and open the address that it prints.
         </p>
       )}
       <div className="systems">

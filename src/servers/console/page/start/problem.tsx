@@ -1,10 +1,11 @@
 import type { ReactNode } from 'react';
+import { WithCommands } from './commands.tsx';
 
 export function Problem({ text }: { readonly text: string | undefined }): ReactNode {
   if (text === undefined) return null;
   return (
     <p className="notice problem" role="alert">
-      {text}
+      <WithCommands text={text} />
     </p>
   );
 }
