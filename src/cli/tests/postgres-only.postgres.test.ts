@@ -52,9 +52,12 @@ it('passes the tests of a new project with a Drizzle folder for PostgreSQL, give
   expect(readFileSync(join(project.path, 'app/payments.tables.ts'), 'utf8')).toContain('paid');
   const { scripts } = packageJsonFor('shop', new Map([['app/scenario.ts', '']]), '*');
   const results = [];
-  // The long exploration and most seeds would only repeat the same start.
-  for (const command of scripts.test.split(' && ').filter((each) => !each.includes('--explore')))
-    results.push(await project.run(...command.replace('--seeds 30', '--seeds 2').split(' ').slice(1)));
+  // The long exploration, most trials and most seeds would only repeat the same start.
+  const shortened = scripts.test
+    .replace('--generated', '--generated --budget 60')
+    .replace('--seeds 30', '--seeds 2');
+  for (const command of shortened.split(' && ').filter((each) => !each.includes('--explore')))
+    results.push(await project.run(...command.split(' ').slice(1)));
   expect(results.filter(({ code }) => code !== 0)).toEqual([]);
   expect(results.map(textOf).join('')).toMatch(/Simulating .* on PostgreSQL/);
 
