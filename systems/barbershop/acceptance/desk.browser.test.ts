@@ -1,9 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { allDayWorkingHours } from '../testing/booking.ts';
-import { parseCalendar } from '../testing/mail-server.ts';
 import { password, shopSettings } from '../testing/managed-shop.ts';
 import { personAt } from '../testing/person.ts';
 import { cut, smallShopOn } from '../testing/small-shop.ts';
@@ -12,6 +10,7 @@ import { BrowserUser } from '../testing/visitor.ts';
 import { calendarLayoutAcceptance } from './testing/calendar-layout.ts';
 import { deskDialogAcceptance } from './testing/desk-dialogs.ts';
 import { deskEntryAcceptance } from './testing/desk-entries.ts';
+import { guestCodeAcceptance } from './testing/guest-code.ts';
 
 const shop = smallShopOn();
 const time_zone = 'Europe/London';
@@ -466,37 +465,4 @@ it('asks about the afternoon, a usual length and a namesake, and proposes remind
   });
 });
 
-it('leads a guest back to their code, releases a hold for another time, and saves the entry', async () => {
-  const visitor = await come(390);
-  await visitor.open(`/book/${jun.id}`);
-  const guest = personAt(visitor, true);
-  const { page } = guest;
-  await guest.tick('Cut');
-  await guest.press('Continue');
-  await guest.press('15:00');
-  await guest.submit({ 'Your name': 'Lou', Email: 'lou@example.com' }, 'Book this time');
-  await shop.mail.next('lou@example.com', 'Please confirm');
-  await guest.sees('Six-digit code');
-
-  await page.goBack();
-  await guest.inspect('own-hold', /We are holding .*15:00/);
-  await guest.follow('Details');
-  await guest.sees('Six-digit code');
-  await page.goBack();
-  await guest.press('16:00');
-  await guest.press('Book this time');
-
-  const { code } = await shop.mail.next('lou@example.com', 'Please confirm');
-  await guest.sees('Six-digit code');
-  await page.goBack();
-  await guest.sees('15:00');
-  await guest.press('Enter the code');
-  await guest.submit({ 'Six-digit': code }, 'Confirm booking');
-  await guest.inspect('add-to-calendar', 'You are booked');
-
-  const [download] = await Promise.all([page.waitForEvent('download'), guest.press('Add to calendar')]);
-  const { uid, start } = (await shop.mail.next('lou@example.com', 'Booked')).event;
-  expect(parseCalendar(readFileSync(await download.path(), 'utf8'))).toMatchObject([{ uid, start }]);
-  expect(start).toBe(shop.at('16:00', 0));
-  expect(guest.complaints).toEqual([]);
-});
+guestCodeAcceptance(shop, come, () => jun);
