@@ -28,6 +28,9 @@ const sagas: Measure = async (root) => {
   const { env } = cleanUp.adopt(await newPostgres(), (place) => place.remove());
   const engine = await subjects.startHoldfastWorkflowEngine(env);
   cleanUp.defer(async () => void (await engine.close()));
+
+  // For five seconds after a migration has altered a table, statements are sent unprepared.
+  for (let round = 0; round < 2; round++) await measureWorkflows(engine);
   return await measureWorkflows(engine);
 };
 
