@@ -27,7 +27,7 @@ export const routesByAudience = {
     booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
       seriesDates cancelSeries bookSeries report exportReport unmarked completeUnmarked
       duplicates previewMerge mergeCustomers saveStaffNote customerTexts setCustomerTexts deskNextTime
-      previewSwap swap`,
+      previewSwap swap shopRevision`,
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
@@ -84,7 +84,8 @@ export const routesWithOwnRecords = { booking: 'appointments myVisits', chat: 'm
 
 /** The desk routes that admit a barber whom the owner has not invited. The rest name others' records. */
 export const routesOfUninvitedBarbers = {
-  booking: 'calendar changes blocks customers report exportReport unmarked completeUnmarked duplicates',
+  booking: `calendar changes blocks customers report exportReport unmarked completeUnmarked duplicates
+    shopRevision`,
 };
 
 /** While the books are locked, who gets past the routes that name a finished visit of an earlier day. */
