@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres, PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
-import { TransactionLog } from './coordinator/log.ts';
+import { SagaReader } from './coordinator/reader.ts';
 import { defineSaga } from './index.ts';
 import {
   participantStepRequest,
@@ -68,10 +68,11 @@ it('tells a caller about a step that ended while the caller was reading the log'
   const shop = await start('shop', { transactions: { saga } });
   const id = await shop.saga.start();
 
-  const read = vi.spyOn(TransactionLog.prototype, 'get');
+  const { get } = SagaReader.prototype;
+  const read = vi.spyOn(SagaReader.prototype, 'get');
   onTestFinished(() => read.mockRestore());
-  read.mockImplementationOnce(async function () {
-    const [outdated] = await this.find([id]);
+  read.mockImplementationOnce(async function (...args) {
+    const outdated = await get.apply(this, args);
     first.resolve('done');
     await secondBegun.promise;
     return outdated;
