@@ -16,7 +16,8 @@ const isKnown = (url) => knownFolders.some((folder) => url.startsWith(folder));
 /** Returns the folder of the copy that Holdfast imports. A user's copy may be of any other version. */
 function ownCopyOf(name) {
   const searched = module.createRequire(import.meta.url).resolve.paths(name);
-  const folder = searched.map((each) => join(each, name)).find(fs.existsSync);
+  const isReadable = (path) => process.permission?.has('fs.read', path) !== false && fs.existsSync(path);
+  const folder = searched.map((each) => join(each, name)).find(isReadable);
   return folder === undefined ? [] : `${pathToFileURL(fs.realpathSync(folder)).href}/`;
 }
 

@@ -5,7 +5,7 @@ import { newSqlite } from '../../storage/database/testing/index.ts';
 import { shopWithUnfinishedWork } from './testing/in-flight.ts';
 import { startServices } from './testing/index.ts';
 
-it('finishes the sagas, commits and events of release 0b06e541, and keeps its schema versions', async () => {
+it('finishes the sagas, commits and events of release 0b06e541, and continues its schema versions', async () => {
   const place = await newSqlite();
   {
     using stored = new DatabaseSync(place.place.file);
@@ -32,7 +32,8 @@ it('finishes the sagas, commits and events of release 0b06e541, and keeps its sc
   ];
   expect((await all('notes')).map(({ text }) => text).sort()).toEqual(expected.sort());
   expect(await all('holdfast_shop_locks')).toEqual([]);
-  for (const owner of ['holdfast/events', 'shop/coordinator', 'shop/participant']) {
-    expect(await database.schemaVersion(owner)).toBe(1);
+  const versions = { 'holdfast/events': 1, 'shop/coordinator': 2, 'shop/participant': 1 };
+  for (const [owner, version] of Object.entries(versions)) {
+    expect(await database.schemaVersion(owner)).toBe(version);
   }
 });
