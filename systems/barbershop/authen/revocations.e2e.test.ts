@@ -22,10 +22,13 @@ const gateway = createServer(({ url = '', method }, response) => {
 
 const openGateway = () => new Promise<void>((resolve) => gateway.listen(port, '127.0.0.1', resolve));
 
+async function startAuthen() {
+  authen = await AuthenInstances.start(place, { count: 1, env: { GATEWAYS: `127.0.0.1:${port}` } });
+}
+
 beforeEach(async () => {
   [heard, kid, port] = [[], 'first', await freePort()];
   place = await newSqlite();
-  authen = await AuthenInstances.start(place, { count: 1, env: { GATEWAYS: `127.0.0.1:${port}` } });
 });
 afterEach(async () => {
   await authen.stop();
@@ -39,6 +42,7 @@ async function signOut(): Promise<string> {
 }
 
 it('delivers pending revocations to a gateway when it comes back', async () => {
+  await startAuthen();
   const before = Date.now();
   const revocation = await signOut();
   const after = Date.now();
@@ -54,7 +58,9 @@ it('delivers pending revocations to a gateway when it comes back', async () => {
 });
 
 it('sends a revocation before the sign-out response and again after a gateway restart', async () => {
+  // A gateway that is first seen later counts as restarted.
   await openGateway();
+  await startAuthen();
   const revocation = await signOut();
   expect(heard.map(({ pathname }) => pathname)).toEqual([revocation]);
   kid = 'second';
@@ -63,6 +69,7 @@ it('sends a revocation before the sign-out response and again after a gateway re
 });
 
 it('a past change with a future timestamp does not extend later revocations', async () => {
+  await startAuthen();
   const database = await openDatabase(place.place, { host });
   const inAnHour = Date.now() + 3_600_000;
   await database.insertInto('changes').values({ user_id: 999, at_ms: inAnHour }).execute();
