@@ -91,7 +91,7 @@ async function findDanglingRows(query: Query, key: ForeignKey, table: TablePair)
     `SELECT ARRAY[${shown.map((name) => `child.${quoteIdentifier(name)}::text`)}] AS values
       FROM ${key.child} child WHERE (${references}) IS NOT NULL AND NOT EXISTS
         (SELECT FROM ${key.parent} parent WHERE (${listOf('parent', key.parentColumns)}) = (${references}))
-      LIMIT ${limits.badRowsMax}`,
+      ORDER BY ${listOf('child', shown)} LIMIT ${limits.badRowsMax}`,
   );
 
   const badRows = new BadRows({ ...table.source, key: shown });
