@@ -48,6 +48,7 @@ const method = [
   "The handler is empty. Idle CPU and the heap are that process's, just before the due time, without the",
   'server. DBOS is idle after its first minute, in which it polls faster, and it delays each run by up to',
   `10 s at random. A scheduler gets ${runMsMax / 1_000} s for its runs.`,
+  "V8's collections after the load may fall into the idle time, and then add up to 2 % of a core.",
   'Holdfast takes 1,000 jobs at once, and BullMQ 100.',
   'In Holdfast each customer is a group. Holdfast and DBOS commit durably, and BullMQ is only as durable as',
   'that Redis is configured to be.',
