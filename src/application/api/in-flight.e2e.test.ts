@@ -5,7 +5,7 @@ import { newSqlite } from '../../storage/database/testing/index.ts';
 import { shopWithUnfinishedWork } from './testing/in-flight.ts';
 import { startServices } from './testing/index.ts';
 
-it('finishes the sagas, commits and events of release 0b06e541, and continues its schema versions', async () => {
+it('finishes the sagas, commits and events of 0b06e541, and continues its schema versions', async () => {
   const place = await newSqlite();
   {
     using stored = new DatabaseSync(place.place.file);
