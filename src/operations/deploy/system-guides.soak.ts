@@ -77,7 +77,8 @@ it.each(['echo', 'kvs', 'toystore'])(
   async (name) => {
     for (const [index, step] of readGuideShellSteps(`guides/${name}`).entries()) {
       const { script, expected } = step;
-      if (/^(docker|grpcurl) /.test(script)) continue;
+      // A start by hand needs the ports of the system that runs here.
+      if (/^(docker |grpcurl |node systems\/\S+\/main\.ts)/.test(script)) continue;
 
       const isServer = script.includes('holdfast node');
       if (isServer || script.startsWith('while ')) {
