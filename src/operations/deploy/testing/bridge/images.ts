@@ -67,6 +67,7 @@ function projectImage(project: string): FakeDockerImage {
       fs.mkdirSync(folder, { recursive: true });
     fs.chownSync(compiled, 1000, 1000);
     fs.symlinkSync('/app/src/cli/bin.mjs', join(bin, 'holdfast'));
+    fs.symlinkSync(process.execPath, join(bin, 'node'));
   }
   return {
     ...{ account: { name: 'node', uid: 1000 }, user: '1000', workingDir: '/app', volume: '/data' },
@@ -75,6 +76,7 @@ function projectImage(project: string): FakeDockerImage {
     mounts: [
       { source: project, target: '/app' },
       { source: modules, target: modules },
+      { source: process.execPath, target: process.execPath },
       { source: compiled, target: '/app/compiled', isWritable: true },
     ],
   };
