@@ -9,15 +9,17 @@ const safeSeeds = inject('isFull') ? 12 : 4;
 
 const simulate = (seeds) => ['simulate', '--from', 'HEAD', '--workers', '1', '--seeds', String(seeds)];
 
-describe.each(releaseTestCases)('$name', ({ change, warning, failure, unsafe, safe }) => {
+async function diffOf(project) {
+  const { code, out } = await project.holdfast('diff', 'HEAD', '--json');
+  return { code, ids: JSON.parse(out).changes.map(({ id }) => id) };
+}
+
+describe.each(releaseTestCases)('$name', ({ change, warning, safeWarning, failure, unsafe, safe }) => {
   it(`is caught ${change ? 'by diff' : 'only by simulation'}`, async () => {
     const project = await createReleaseTestProject();
     project.edit(unsafe);
 
-    const { code, out } = await project.holdfast('diff', 'HEAD', '--json');
-    const { changes } = JSON.parse(out);
-    expect(changes.map(({ id }) => id)).toEqual([change, warning].filter(Boolean));
-    expect(code).toBe(change ? 1 : 0);
+    expect(await diffOf(project)).toEqual({ code: change ? 1 : 0, ids: [change, warning].filter(Boolean) });
     if (failure === undefined) return;
 
     const simulated = await project.holdfast(...simulate(100));
@@ -29,10 +31,7 @@ describe.each(releaseTestCases)('$name', ({ change, warning, failure, unsafe, sa
     const project = await createReleaseTestProject();
     project.edit(safe);
 
-    expect(await project.holdfast('diff', 'HEAD')).toMatchObject({
-      code: 0,
-      output: 'No breaking change since HEAD.\n',
-    });
+    expect(await diffOf(project)).toEqual({ code: 0, ids: [safeWarning].filter(Boolean) });
     expect(await project.holdfast(...simulate(safeSeeds))).toMatchObject({
       code: 0,
       output: expect.stringContaining(`${safeSeeds} seeds passed`),
@@ -48,7 +47,7 @@ it.each([
   const project = await createReleaseTestProject();
   project.edit(additiveReleaseEdits);
 
-  expect((await project.holdfast('diff', 'HEAD')).output).toBe('No breaking change since HEAD.\n');
+  expect(await diffOf(project)).toEqual({ code: 0, ids: ['step:shop.purchase.thank'] });
   const { code, output } = await project.holdfast(...simulate(16), ...flags);
   expect(output).toMatch(/After a rollback, this waits for the new release.*16 seeds passed/s);
   expect(code).toBe(0);

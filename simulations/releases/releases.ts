@@ -12,6 +12,8 @@ export interface ReleaseTestCase {
   readonly change?: string;
   /** The id of a change that `holdfast diff` only warns about. */
   readonly warning?: string;
+  /** The id of a warning that the safe version gets too. */
+  readonly safeWarning?: string;
   /** The failure that `holdfast simulate --from` reports, if the scenario triggers the problem. */
   readonly failure?: RegExp;
   readonly unsafe: readonly SourceTextEdit[];
@@ -53,6 +55,7 @@ export const releaseTestCases: readonly ReleaseTestCase[] = [
   {
     name: 'a renamed step',
     change: 'step:shop.purchase.confirm',
+    warning: 'step:shop.purchase.settle',
     failure: /The ledger and the orders differ/,
     unsafe: [shop("'confirm', {", "'settle', {")],
     safe: [shop("'confirm', {", "'settle', { formerName: 'confirm',")],
@@ -143,6 +146,8 @@ export const releaseTestCases: readonly ReleaseTestCase[] = [
   },
   {
     name: 'a new step whose result sagas in flight lack',
+    warning: 'step:shop.purchase.quote',
+    safeWarning: 'step:shop.purchase.quote',
     failure: /The ledger and the orders differ/,
     unsafe: [quoteStep, confirmWith('results.quote.cents')],
     safe: [quoteStep, confirmWith('results.quote?.cents ?? input.cents')],
