@@ -131,7 +131,7 @@ export class LeaderClient {
         mayHaveExecuted: false,
         diskFullDeadlineMs: undefined,
       };
-      pending.timer = clock.setTimer(deadlineMs - clock.nowMs(), () => this.#late(pending));
+      this.#setTimer(pending, deadlineMs, () => this.#late(pending));
 
       this.#inFlight += 1;
       this.#step({ type: 'request', request: pending });
@@ -241,18 +241,28 @@ export class LeaderClient {
 
   /** A leader with a full disk soon transfers its leadership, if another replica has free space. */
   #diskFull(pending: PendingRequest, replica: string): void {
-    const { clock } = this.#options.host;
-    const nowMs = clock.nowMs();
+    const nowMs = this.#options.host.clock.nowMs();
     if (pending.diskFullDeadlineMs === undefined) {
-      pending.diskFullDeadlineMs = Math.min(nowMs + limits.diskFullWaitMs, pending.deadlineMs);
-      pending.timer?.cancel();
-      pending.timer = clock.setTimer(pending.diskFullDeadlineMs - nowMs, () => this.#late(pending));
+      // No attempt starts shortly before the deadline, which would interrupt it with an unknown outcome.
+      const lastAttemptMs = pending.deadlineMs - limits.diskFullRetryMsMin;
+      pending.diskFullDeadlineMs = Math.min(nowMs + limits.diskFullWaitMs, lastAttemptMs);
+      this.#setTimer(pending, pending.diskFullDeadlineMs, () => this.#endDiskFullWait(pending));
     }
 
-    // No attempt is started shortly before the deadline, because its outcome would be unknown if the deadline
-    // interrupted it.
-    if (pending.diskFullDeadlineMs - nowMs < limits.diskFullRetryMsMin) this.#late(pending);
+    if (nowMs >= pending.diskFullDeadlineMs) this.#late(pending);
     else this.#step({ type: 'turned-away', request: pending, replica });
+  }
+
+  /** An attempt in flight may still report its outcome, until the request's own deadline. */
+  #endDiskFullWait(pending: PendingRequest): void {
+    if (pending.sending === undefined) this.#late(pending);
+    else this.#setTimer(pending, pending.deadlineMs, () => this.#late(pending));
+  }
+
+  #setTimer(pending: PendingRequest, atMs: number, onTime: () => void): void {
+    const { clock } = this.#options.host;
+    pending.timer?.cancel();
+    pending.timer = clock.setTimer(Math.max(0, atMs - clock.nowMs()), onTime);
   }
 
   #failed(pending: PendingRequest, replica: string, error: HoldfastError): void {

@@ -9,7 +9,7 @@ export const limits = {
   requestTimeoutMs: 10_000,
   /** How long a request waits for another leader when the leader's disk is full. */
   diskFullWaitMs: 4_000,
-  /** After a full disk, a request is not sent again when less than this remains of `diskFullWaitMs`. */
+  /** After a full disk, a request is not sent again when less than this remains of its timeout. */
   diskFullRetryMsMin: 400,
   /** Interval of leader checks while a leader is known, and while none is. */
   leaderCheckMs: 250,

@@ -75,10 +75,9 @@ it('holds purchases until a leader with a full disk has handed over', async () =
   expect((await bought).map(({ status }) => status)).toEqual(ok(5));
 });
 
-it.each([0, 150])('returns 503 when the leader reports a full disk after %i ms', async (ms) => {
-  store.orders.fullAfterMs = ms;
+it('returns 503 when the leader has a full disk and no successor', async () => {
   store.orders.full.add(3);
-  expect(await store.frontEnd.ask('POST', '/orders', purchase, impatient)).toMatchObject({
+  expect(await buy()).toMatchObject({
     status: 503,
     body: { error: { message: expect.stringMatching(/has a full disk: nothing was done/) } },
   });

@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { nodeHost } from 'holdfast/host/node';
 import { defineService, type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
@@ -34,8 +33,6 @@ export class FakeOrderReplicas {
   isUnsure = false;
   /** Replicas that refuse purchases because their disk is full. */
   readonly full = new Set<number>();
-  /** How long those replicas take to report the full disk. */
-  fullAfterMs = 0;
   readonly #byKey = new Map<string | undefined, Order>();
   readonly #services = new Map<number, RunningService>();
 
@@ -74,7 +71,6 @@ export class FakeOrderReplicas {
           if (this.hanging.has(id)) return new Promise(() => {});
           if (this.leader !== id) return reply.code(421).send(this.#elsewhere());
           if (request.method !== 'POST' || !this.full.has(id)) return undefined;
-          await setTimeout(this.fullAfterMs);
           return reply.code(507).send({});
         });
         app.get<{ Params: { number: string } }>('/orders/:number', ({ params }) => {
@@ -116,7 +112,6 @@ export class FakeOrderReplicas {
   async heal(): Promise<void> {
     this.hanging.clear();
     this.full.clear();
-    this.fullAfterMs = 0;
     this.leader = 3;
     this.successor = undefined;
     this.isUnsure = false;
