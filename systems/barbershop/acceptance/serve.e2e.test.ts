@@ -76,13 +76,13 @@ it('lets the owner in by a command, refuses unsafe starts, and restores a backup
 it('shows a backup as recent if only DATA_DIR lasts, as in a container', async () => {
   await using elsewhere = new ServedShop();
   await using shop = new ServedShop();
-  const env = { DATA_DIR: `${elsewhere.folder}/volume` };
+  const env = { DATA_DIR: `${elsewhere.folder}/volume`, HOLDFAST_STARTED_AS: 'holdfast' };
   const { url, lines } = await shop.serve(env);
   const link = tokenIn({ url: printedLinkIn(lines) });
   await visitorAt(url).authen.join({ ...accountOf('olga'), token: link });
   const { token } = await visitorAt(url).authen.signIn({ username: 'olga', password });
   const owner = visitorAt(url, async () => ({ authorization: `Bearer ${token}` }));
-  expect(await owner.readiness()).toMatchObject({ is_backup_recent: false });
+  expect(await owner.readiness()).toMatchObject({ is_backup_recent: false, holdfast_command: 'holdfast' });
 
   expect(await shop.run(['backup', `${elsewhere.folder}/shop.tgz`], env)).toMatchObject({ code: 0 });
   rmSync(`${shop.folder}/last-backup`);

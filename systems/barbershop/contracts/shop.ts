@@ -138,6 +138,9 @@ const Readiness = z.object({
   mail_test: z.object({ tested_at: Timestamp, is_sent: z.boolean() }).nullable(),
   last_backup_at: Timestamp.nullable(),
   is_backup_recent: z.boolean(),
+  holdfast_command: z
+    .string()
+    .describe('The words that run Holdfast on the server, such as `npx holdfast`.'),
 });
 export type Readiness = z.infer<typeof Readiness>;
 

@@ -178,7 +178,8 @@ function legalCheck({ face }: Shop): Check {
   };
 }
 
-function backupCheck({ last_backup_at: at, is_backup_recent: isRecent }: Readiness): Check {
+function backupCheck(readiness: Readiness): Check {
+  const { last_backup_at: at, is_backup_recent: isRecent, holdfast_command: holdfast } = readiness;
   const age = at && DateTime.fromISO(at).toRelative();
   const finding = age ? t('The last backup was made {age}.', { age }) : t('No backup is recorded.');
   return {
@@ -187,7 +188,7 @@ function backupCheck({ last_backup_at: at, is_backup_recent: isRecent }: Readine
     remedy:
       !isRecent &&
       t('Run this every day, with your data folder: {command}', {
-        command: 'npx holdfast --data ../my-shop backup ../shop-backup.tgz --yes',
+        command: `${holdfast} --data ../my-shop backup ../shop-backup.tgz --yes`,
       }),
   };
 }

@@ -34,6 +34,7 @@ export const readinessHandlers = {
       mail_test: await readMailTest(database, config),
       last_backup_at: backupAtMs === undefined ? null : new Date(backupAtMs).toISOString(),
       is_backup_recent: backupAtMs !== undefined && nowMsOf(context) - backupAtMs < limits.backupAgeMsMax,
+      holdfast_command: env.variables.HOLDFAST_STARTED_AS || 'npx holdfast',
     };
   },
 
