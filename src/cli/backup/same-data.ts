@@ -49,6 +49,13 @@ export function checkSameData(
     throw refusal(beforeMove, once('A backup that leaves PostgreSQL out does not replace it.'));
 
   if (!hasSameStores(replaced, next, moved.length > 0)) {
+    if (isDumpWithoutRecords(replaced) && isDumpWithoutRecords(next)) {
+      throw refusal(
+        'a database that may have had other data',
+        'No service has started in this folder, so no record tells. Give each backup a name of its own.',
+      );
+    }
+
     const cause = 'The data has had a new identity since, as after db accept, or after db copy of 0.12.0.';
     throw moved.length > 0 ? refusal(beforeMove, once(cause)) : refusal('other data');
   }
@@ -59,6 +66,10 @@ export function checkSameData(
 
 const dumpedServicesOf = ({ databases = [] }: VerifiedBackupManifest): string[] =>
   databases.flatMap(({ services }) => services);
+
+/** A machine that only makes backups writes such archives. */
+const isDumpWithoutRecords = (manifest: VerifiedBackupManifest): boolean =>
+  dumpedServicesOf(manifest).length > 0 && manifest.records.size === 0;
 
 function isOnPostgres({ records }: VerifiedBackupManifest, service: string): boolean {
   const record = records.get(service);

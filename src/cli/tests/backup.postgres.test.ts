@@ -158,6 +158,9 @@ it('closes the former database after the restore of a backup from a folder witho
   const env = await postgres();
   await project.serveAndAdd(former, 'ada');
   expect(await project.command('backup a.tgz --data elsewhere', former)).toEqual(works());
+  expect(await project.command('backup a.tgz --data elsewhere --yes', former)).toEqual(
+    refuses(/No service has started in this folder.*a name of its own/),
+  );
 
   expect(await project.command('restore a.tgz --yes', env)).toEqual(works());
   expect(await project.command('serve', former)).toEqual(refuses(/was restored into.*db accept staff/));
