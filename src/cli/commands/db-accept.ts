@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
+import { nodeHost } from '../../foundation/host/node/index.ts';
 import { coordinationMigrationOwner } from '../../servers/serve/index.ts';
 import {
   claimData,
-  type DataHome,
   dataDirOf,
   dataHomeAt,
   describeLocation,
@@ -11,11 +11,16 @@ import {
   listStoredRecords,
   moveFileBack,
 } from '../../storage/data-folder/index.ts';
-import { type Acceptance, ServiceDatabaseRecord } from '../../storage/database/database-record/index.ts';
+import {
+  type Acceptance,
+  ServiceDatabaseRecord,
+  WrongDatabaseError,
+} from '../../storage/database/database-record/index.ts';
+import { databasePlace, openDatabase } from '../../storage/database/index.ts';
 import { DevelopmentPostgres } from '../development-postgres.ts';
 import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import { requireProject } from '../project.ts';
-import { coordinationFileOf } from './db-coordination.ts';
+import { type CoordinationFile, coordinationFileOf } from './db-coordination.ts';
 import { servicesOnDevelopmentPostgres } from './db-engines.ts';
 import { databaseOwnerVariablesOf, serviceSpecsOf, unlistedVariablesOf } from './db-settings.ts';
 
@@ -38,8 +43,10 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
   // Relative paths in the variables begin where the services run.
   process.chdir(home);
 
+  const variablesOf = (name: string): NodeJS.ProcessEnv =>
+    listed.get(name) ?? unlistedVariablesOf(name, invocation, dataDir);
   const recordOf = (name: string): ServiceDatabaseRecord | undefined =>
-    ServiceDatabaseRecord.read(name, listed.get(name) ?? unlistedVariablesOf(name, invocation, dataDir));
+    ServiceDatabaseRecord.read(name, variablesOf(name));
   const known = hasConfig
     ? [...listed.keys()]
     : Object.keys(listStoredRecords(dataHomeAt(dataFolder, dataDir)));
@@ -52,7 +59,8 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
     throw new UsageError(`There is no service ${unknown}. ${hint}`);
   }
 
-  process.once('exit', claimData(dataFolder, { command: 'db', dataDir }));
+  const releaseClaim = claimData(dataFolder, { command: 'db', dataDir });
+  process.once('exit', releaseClaim);
   const names = named.length > 0 ? named : known;
 
   await using development = new DevelopmentPostgres(dataFolder, 'db');
@@ -63,29 +71,59 @@ export async function acceptDatabases(invocation: CommandInvocation): Promise<nu
       listed.set(name, { ...listed.get(name), ...(await development.variablesOf(name)) });
   }
 
-  const isGoingBack = names.some((name) => recordOf(name)?.hasWayBack);
-  if (isGoingBack && project !== undefined)
-    moveCoordinationFileBack(dataHomeAt(dataFolder, dataDir), coordinationFileOf(project, environment));
+  const whole: string[] = [];
+  for (const name of names) {
+    if (await keepsDataOnPostgres(name, variablesOf(name))) whole.push(name);
+  }
+
+  const goingBack = names.flatMap((name) => recordOf(name) ?? []).filter(({ hasWayBack }) => hasWayBack);
+  if (goingBack.length > 0) {
+    // A service that still ran would go on writing to PostgreSQL.
+    releaseClaim();
+    process.once('exit', claimData(dataFolder, { command: 'db accept', dataDir }));
+    if (project !== undefined) moveCoordinationFileBack(coordinationFileOf(project, environment));
+  }
 
   const lines = names.flatMap((name) => {
-    const acceptance = recordOf(name)?.accept();
+    const acceptance = whole.includes(name) ? undefined : recordOf(name)?.accept();
     return acceptance === undefined ? [] : acceptanceText(name, acceptance);
   });
 
   out.lines(lines.length > 0 ? lines : ['There is nothing to accept: no service would leave its data.']);
-  if (isGoingBack) {
-    out.line(
-      'What was written to PostgreSQL stays there. No backup of SQLite replaces an archive that has that ' +
-        'data, so move such a file away once.',
-    );
-  }
+  if (goingBack.length > 0) out.line(wayBackText(goingBack));
+  else if (whole.some((name) => recordOf(name)?.isFileAside))
+    out.line('To go back to SQLite, first remove DATABASE_URL, also from .env.');
   return exitCodes.fine;
 }
 
-/** The revocations of `serve` return before the services, so that no revoked token is ever valid again. */
-function moveCoordinationFileBack(home: DataHome, file: string | undefined): void {
-  const copied = file === undefined ? undefined : findCopiedFile(home, coordinationMigrationOwner, file);
+/** Whether the service would start on its recorded PostgreSQL database. Only that database can tell. */
+async function keepsDataOnPostgres(service: string, variables: NodeJS.ProcessEnv): Promise<boolean> {
+  const record = ServiceDatabaseRecord.read(service, variables);
+  if (!record?.isOnThisDatabase) return false;
+
+  try {
+    const host = nodeHost({ faultsAllowed: false });
+    const expectations = await record.check([], 'start');
+    await using _ = await openDatabase(databasePlace(service, variables), { host, service, expectations });
+    return true;
+  } catch (error) {
+    if (error instanceof WrongDatabaseError) return false;
+    throw error;
+  }
+}
+
+/** The file of `serve` has no record, so it returns first, while the records keep the services stopped. */
+function moveCoordinationFileBack(own: CoordinationFile | undefined): void {
+  const copied = own && findCopiedFile(own.home, coordinationMigrationOwner, own.file);
   if (copied !== undefined) moveFileBack(copied);
+}
+
+function wayBackText(records: readonly ServiceDatabaseRecord[]): string {
+  const signIns = records.every(({ isMoving }) => isMoving) ? '' : ' Everyone signs in again.';
+  return (
+    'What was written to PostgreSQL stays there. No backup of SQLite replaces an archive that has that ' +
+    `data, so move such a file away once.${signIns}`
+  );
 }
 
 function acceptanceText(name: string, { kind, location }: Acceptance): string {

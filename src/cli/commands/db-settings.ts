@@ -4,6 +4,7 @@ import { fillVariables, type ProcessSpec } from '../../operations/topology/index
 import {
   dataDirOf,
   dataHomeOf,
+  findCopiedFile,
   listDataClaims,
   readDatabaseRecord,
 } from '../../storage/data-folder/index.ts';
@@ -71,7 +72,10 @@ export function placeVariablesOf(
   const hasFileIn = (folder: string): boolean => existsSync(join(folder, `${owner}.sqlite`));
   const isKnownIn = (folder: string): boolean =>
     hasFileIn(folder) || readDatabaseRecord({ dataFolder, dataDir: folder }, owner) !== undefined;
-  const usesDataDir = dataDir !== undefined && (isKnownIn(dataDir) || !hasFileIn(folderOfUp));
+  const hasFileOfUp = (): boolean =>
+    hasFileIn(folderOfUp) ||
+    findCopiedFile({ dataFolder }, owner, join(folderOfUp, `${owner}.sqlite`)) !== undefined;
+  const usesDataDir = dataDir !== undefined && (isKnownIn(dataDir) || !hasFileOfUp());
   const data = usesDataDir ? dataDir : folderOfUp;
 
   const written = topology.processes.find((each) => each.service === service) ?? spec;

@@ -262,6 +262,25 @@ it('asks about a key that only SQLite generates, and prints commands with its ow
   expect(refused.text).toContain(`${printed} accept staff`);
 });
 
+it("judges a TIMESTAMP in the service's time zone", async () => {
+  const project = new UsersProject();
+  const migration =
+    "['CREATE TABLE times (at TIMESTAMP)', `INSERT INTO times VALUES ('2030-07-01 10:00')`]";
+  project.write(
+    'times.js',
+    `export default { name: 'times', database: { migrations: ${migration} }, http() {} }`,
+  );
+  const copyIn = async (own, shell) => {
+    const services = { times: { module: './times.js', env: { TZ: own } } };
+    project.write('holdfast.config.ts', `export default ${JSON.stringify({ services })}`);
+    await project.command('db migrate');
+    return project.command('db copy', { ...(await postgres()), TZ: shell });
+  };
+
+  expect(await copyIn('Europe/Berlin', 'UTC')).toEqual(refuses(/another instant/));
+  expect(await copyIn('UTC', 'Europe/Berlin')).toMatchObject({ code: 0 });
+});
+
 it('does not take the real files in a rehearsal that has kept DATA_DIR', async () => {
   const project = new UsersProject();
   const local = { DATA_DIR: 'volume' };

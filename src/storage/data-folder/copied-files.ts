@@ -34,26 +34,16 @@ function readList(home: DataHome): Record<string, CopiedFile> {
   return existsSync(listFileOf(home)) ? JSON.parse(readFileSync(listFileOf(home), 'utf8')) : {};
 }
 
-/** Chooses and records where each owner's file goes. A file outside the data stays on its own disk. */
-export function recordCopiedFiles(
-  home: DataHome,
-  files: ReadonlyMap<string, string>,
-  time: Date,
-): Map<string, CopiedFile> {
+/** Chooses and records where the owner's file goes. A file outside the data stays on its own disk. */
+export function recordCopiedFile(home: DataHome, owner: string, file: string, time: Date): CopiedFile {
   const root = identityFolderOf(home);
   const name = time.toISOString().replaceAll(':', '-');
-  const list = readList(home);
-  const chosen = new Map<string, CopiedFile>();
+  const isInRoot = isInside(realPathOf(root), join(realPathOf(dirname(file)), basename(file)));
+  const aside = join(isInRoot ? root : dirname(file), copiedFolderName, name, owner, basename(file));
 
-  for (const [owner, file] of files) {
-    const isInRoot = isInside(realPathOf(root), join(realPathOf(dirname(file)), basename(file)));
-    const aside = join(isInRoot ? root : dirname(file), copiedFolderName, name, owner, basename(file));
-    chosen.set(owner, { file, aside });
-    list[owner] = { file: storedPathOf(root, file), aside: storedPathOf(root, aside) };
-  }
-
-  writeRecordFile(listFileOf(home), JSON.stringify(list));
-  return chosen;
+  const stored = { file: storedPathOf(root, file), aside: storedPathOf(root, aside) };
+  writeRecordFile(listFileOf(home), JSON.stringify({ ...readList(home), [owner]: stored }));
+  return { file, aside };
 }
 
 /** Returns the owner's file if it is aside. `usualFile` is where the owner would have it on SQLite. */

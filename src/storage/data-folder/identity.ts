@@ -12,7 +12,7 @@ import { writeRecordFile } from './write-record.ts';
 
 export const identityFileName = '.identity';
 
-/** `holdfast restore` writes a new id into this file, beside the data that it has restored. */
+/** A restore and the way back from `db copy` write a new id into this file, beside the data. */
 export const restoreIdFileName = '.restore-id';
 
 export interface DataIdentity {
@@ -56,6 +56,11 @@ function holdsData(home: DataHome): boolean {
   const notData = ['lost+found', ...(isShared ? dataFolderEntries : [])];
   const hasFiles = names.some((name) => !name.startsWith('.') && !notData.includes(name));
   return hasFiles || readDatabaseRecords(home).some(([, { location }]) => 'database' in location);
+}
+
+/** Call it before an earlier state of the data returns. The services then renew their signing keys. */
+export function renewRestoreId(home: DataHome): void {
+  writeRecordFile(join(identityFolderOf(home), restoreIdFileName), randomUUID());
 }
 
 /** Returns the id of the restore that brought the data, if any. Compose has it beside the secrets. */

@@ -12,7 +12,7 @@ export {
   hasSqliteParts,
   moveFileAside,
   moveFileBack,
-  recordCopiedFiles,
+  recordCopiedFile,
 } from './copied-files.ts';
 export {
   type DatabaseLocation,
@@ -46,6 +46,7 @@ export {
   identityFileName,
   readRestoreId,
   renewDataIdentity,
+  renewRestoreId,
   restoreIdFileName,
 } from './identity.ts';
 export { type DataInventory, takeInventory } from './inventory.ts';

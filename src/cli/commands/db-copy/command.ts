@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
-import { claimData, dataDirOf, dataHomeAt } from '../../../storage/data-folder/index.ts';
+import { claimData, dataDirOf } from '../../../storage/data-folder/index.ts';
 import { CopyTarget, copyRows, keysNotGenerated } from '../../../storage/database/copy/index.ts';
 import { DevelopmentPostgres } from '../../development-postgres.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../../invocation.ts';
@@ -35,24 +35,25 @@ export async function copyDatabases(
 
   const host = nodeHost({ faultsAllowed: false });
   const copies: Copy[] = [];
+  let due: Copy[];
   try {
     out.lines(await prepareTargets(opened, project, environment, host));
     for (const move of opened) {
       const target = resources.use(await CopyTarget.open({ url: move.url, service: move.name, host }));
       copies.push({ ...move, target });
     }
-    const due = await withoutFinishedCopies(copies, plan, out);
+    due = await withoutFinishedCopies(copies, plan, out);
     await confirmKeys(due, invocation);
     await copyAll(due, out);
   } catch (error) {
     throw commandError(`${describeError(error)}\nNothing has moved: the data is still in SQLite.`);
   }
 
-  await switchOver(copies, plan.begun, dataHomeAt(dataFolder, dataDir)).catch((error: unknown) => {
+  await switchOver(copies, plan.begun).catch((error: unknown) => {
     throw commandError(`${describeError(error)}\nAll rows are copied. Repeat the command to end the move.`);
   });
 
-  printResult(copies, plan, out);
+  printResult(due, plan, out);
   return exitCodes.fine;
 }
 
@@ -97,6 +98,7 @@ async function confirmKeys(copies: readonly Copy[], invocation: CommandInvocatio
     'SQLite generates these keys and PostgreSQL does not, so an insert that leaves one out would fail:',
     ...lines,
     'In the migrations, declare such a column as {id} or with a default, and then name an empty database.',
+    'Before SQLite takes the edited migration, it needs the line that npx holdfast db status then prints.',
     'The copy can go on as it is if the program gives its own ids.',
   ];
   await confirm(warning.join('\n'), invocation);
@@ -116,6 +118,7 @@ async function copyAll(copies: readonly Copy[], out: TerminalOutput): Promise<vo
           `${doneCount + count} of ${total} rows, at ${name} ${table}`,
         );
 
+      using _ = useTimeZone(copy.timeZone);
       await naming(name, migrateLibraries(copy, target));
       await naming(name, copyRows(source, target.database, { service: name, tables, onProgress }));
       doneCount += rowCountOf([copy]);
@@ -123,6 +126,17 @@ async function copyAll(copies: readonly Copy[], out: TerminalOutput): Promise<vo
   } finally {
     progress.end();
   }
+}
+
+/** The copy judges a TIMESTAMP by how this process reads it, so the process takes the service's zone. */
+function useTimeZone(zone: string | undefined): Disposable {
+  const set = (value: string | undefined): void => {
+    if (value === undefined) delete process.env.TZ;
+    else process.env.TZ = value;
+  };
+  const before = process.env.TZ;
+  set(zone ?? before);
+  return { [Symbol.dispose]: () => set(before) };
 }
 
 const rowCountOf = (copies: readonly Copy[]): number =>

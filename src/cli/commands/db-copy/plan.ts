@@ -1,9 +1,16 @@
 /** Decides which SQLite files move, and where to. It changes nothing in them or in PostgreSQL. */
 
 import { dirname, join } from 'node:path';
+import { must } from '../../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { coordinationMigrationOwner } from '../../../servers/serve/index.ts';
-import { isSqliteFileGone, readLastLocation, realPathOf } from '../../../storage/data-folder/index.ts';
+import {
+  type DataHome,
+  dataHomeOf,
+  isSqliteFileGone,
+  readLastLocation,
+  realPathOf,
+} from '../../../storage/data-folder/index.ts';
 import { type CopyTask, ServiceDatabaseRecord } from '../../../storage/database/database-record/index.ts';
 import { databasePlace } from '../../../storage/database/index.ts';
 import type { DevelopmentPostgres } from '../../development-postgres.ts';
@@ -19,12 +26,16 @@ export interface PlannedMove {
   /** Undefined for one of the platform's databases. */
   readonly spec: ProcessSpec | undefined;
   readonly file: string;
+  /** Where the file is kept after the move. */
+  readonly home: DataHome;
+  /** The service's own TZ, if it has one. */
+  readonly timeZone?: string | undefined;
   readonly url: string;
   readonly record: ServiceDatabaseRecord | undefined;
 }
 
 /** A file that an interrupted copy may have moved aside, with or without its log. */
-export type BegunMove = Pick<PlannedMove, 'name' | 'file' | 'record'>;
+export type BegunMove = Pick<PlannedMove, 'name' | 'file' | 'home' | 'record'>;
 
 export interface CopyPlan {
   readonly moves: readonly PlannedMove[];
@@ -53,21 +64,25 @@ export async function planCopy(
   const begun: BegunMove[] = [];
   const staying: string[] = [];
   for (const [name, { file, isAside }] of files) {
-    const place = databasePlace(name, owners.get(name) ?? {});
+    const variables = owners.get(name) ?? {};
+    const place = databasePlace(name, variables);
+    const home = must(dataHomeOf(variables), 'the folder of a file');
+    const move = { name, file, home, record: recordOf(name) };
+
     if (!('url' in place)) staying.push(name);
-    else if (isAside) begun.push({ name, file, record: recordOf(name) });
-    else moves.push({ name, spec: specs.get(name), file, url: place.url, record: recordOf(name) });
+    else if (isAside) begun.push(move);
+    else moves.push({ ...move, spec: specs.get(name), timeZone: variables.TZ, url: place.url });
   }
   const moved = [...owners.keys()].filter((name) => recordOf(name)?.isOnPostgres);
   if (moves.length + begun.length === 0) throw commandError(nothingToCopyText(staying, moved));
 
   // `serve` keeps its revocations in a database of its own, which follows the first URL.
   const url = environment.DATABASE_URL?.trim() || moves.find(({ record }) => !record?.isPrivate)?.url;
-  const file = coordinationFileOf(project, environment);
+  const coordination = coordinationFileOf(project, environment);
   // With a service on PostgreSQL, `serve` has its own tables there already.
-  if (moved.length === 0 && url !== undefined && file !== undefined) {
-    const ofServe = { name: coordinationMigrationOwner, file, record: undefined };
-    if (isSqliteFileGone(file)) begun.push(ofServe);
+  if (moved.length === 0 && url !== undefined && coordination !== undefined) {
+    const ofServe = { name: coordinationMigrationOwner, ...coordination, record: undefined };
+    if (isSqliteFileGone(ofServe.file)) begun.push(ofServe);
     else moves.push({ ...ofServe, spec: undefined, url });
   }
 

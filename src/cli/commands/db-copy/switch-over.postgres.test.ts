@@ -94,8 +94,8 @@ async function copyKilledBefore(step) {
   return { project, env, copy };
 }
 
-/** Three files and their logs, three marks, the list of the files, and two records that change twice. */
-const steps = Array.from({ length: 14 }, (_, index) => index + 1);
+/** Three files, each with its log, its mark and its entry in the list, and two records that change twice. */
+const steps = Array.from({ length: 16 }, (_, index) => index + 1);
 
 it.each(steps)('leads to all rows both ways after a kill before step %i of its end', async (step) => {
   const { project, env, copy } = await copyKilledBefore(step);

@@ -29,6 +29,8 @@ it.each([
   ['a renamed last file', '1_a:a 2_b:b', '1_x:x 2_y:A 3_z:b 4_c:c', 3, ['1_x', '2_y']],
   ['a text that two other files have', '1_a:a 2_b:b', '1_x:x 2_y:b 3_z:b 4_c:c', 4, ['1_x', '4_c']],
   ['a repeated text in the same folder', '1_a:a 2_b:b', '1_a:a 2_b:b 3_c:b', 2, []],
+  ['renamed files in another order', '1_a:a 2_b:b 3_c:c', '1_x:A 2_y:c 3_z:b 4_d:d', 3, ['1_x']],
+  ['a text again after its twin', '1_a:a 2_b:b 3_c:c', '1_a:a 2_b:B 3_c:c 4_d:b', 3, []],
   ['a folder that was written anew', '1_a:a', '1_x:x 2_y:y', 2, ['1_x', '2_y']],
   ['a last file of SQLite alone', '1_a:a 2_b:b', '1_a:A 3_c:c', 2, ['3_c']],
   ['migrations after the folder', '2_a:a :b', '1_x:x 2_a:A :B :c', 3, ['1_x']],

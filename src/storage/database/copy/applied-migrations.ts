@@ -48,7 +48,24 @@ function countInFolder(history: MigrationHistory, steps: readonly MigrationStep[
   if (count === undefined || count > steps.length) throw olderProgramError(history, steps);
 
   // Two folders may have their files in different orders.
-  return Math.max(count, steps.findLastIndex((step) => isNamedIn(step, history)) + 1);
+  const isApplied = (step: MigrationStep): boolean =>
+    isNamedIn(step, history) || isRenamedFrom(step, history, steps);
+  return Math.max(count, steps.findLastIndex(isApplied) + 1);
+}
+
+/** Whether the step alone has the text of an applied file, and no other has that file's name. */
+function isRenamedFrom(
+  step: MigrationStep,
+  history: MigrationHistory,
+  steps: readonly MigrationStep[],
+): boolean {
+  return history.applied.some(({ version, checksum }) => {
+    const name = history.names?.[version - 1];
+    if (!name || !matchesChecksum(step, checksum)) return false;
+    return steps.every(
+      (other) => other === step || (other.origin?.name !== name && !matchesChecksum(other, checksum)),
+    );
+  });
 }
 
 /** Finds the file that SQLite applied last. Migrations that follow the folder in a list go by position. */
@@ -80,8 +97,11 @@ function countOfSameFolder(history: MigrationHistory, steps: readonly MigrationS
 function olderProgramError(history: MigrationHistory, steps: readonly MigrationStep[]): HoldfastError {
   const last = history.names?.[history.version - 1];
   const version = last ? `${history.version} (${last})` : history.version;
+  const twin = last
+    ? " If that file is for SQLite alone, give PostgreSQL's folder one of the same name."
+    : '';
   return new HoldfastError(
     'failed_precondition',
-    `SQLite has version ${version}, and this program knows ${steps.length}. Use the newer one.`,
+    `SQLite has version ${version}, and this program knows ${steps.length}. Use the newer one.${twin}`,
   );
 }

@@ -236,6 +236,22 @@ it('advances the sequences that defaults use, and names the keys that nothing ge
   expect(await keysNotGenerated(target.database, source.tables)).toEqual(['notes.id', 'tokens.id']);
 });
 
+it.each([
+  ["'R2027' || lpad(nextval('n')::text, 4, '0')", ['R20260009', 'R20270002'], 'R20270003'],
+  ["'R2010' || nextval('n')", ['R201012'], 'R201013'],
+  ["nextval('n') || '/A (1.0)'", ['7/A (1.0)', '12/A (1.0)'], '13/A (1.0)'],
+  ["'2027-' || nextval('n')", ['2026-41', 'none'], '2027-42'],
+  ["'A-' || nextval('n')", ['none'], 'A-1'],
+])('continues the numbers of the default %s', async (expression, numbers, next) => {
+  const inserts = numbers.map((number) => `INSERT INTO bills VALUES ('${number}');`);
+  const file = await sqliteWith(['CREATE TABLE bills (number TEXT)'], inserts.join(''));
+  const url = await postgres();
+  await copy(file, url, [['CREATE SEQUENCE n', `CREATE TABLE bills (number TEXT DEFAULT ${expression})`]]);
+
+  const added = await askPostgres('INSERT INTO shop.bills DEFAULT VALUES RETURNING *', url);
+  expect(added).toEqual([{ number: next }]);
+});
+
 it('asks for an empty database after a corrected migration, and drops nothing', async () => {
   const tableOf = (type) => `CREATE TABLE visits (at_ms ${type})`;
   const file = await sqliteWith([tableOf('INTEGER')], 'INSERT INTO visits VALUES (1900000000000)');

@@ -17,6 +17,8 @@ export interface TargetColumn {
   /** The sequences that it owns, or that its default uses. */
   readonly sequences: readonly string[];
   readonly hasDefault: boolean;
+  /** Its default, or that of its domain. An identity column has none. */
+  readonly defaultSql: string | null;
   readonly isComputed: boolean;
   /** The column's name in SQLite. */
   readonly source: string;
@@ -36,6 +38,8 @@ const renumberedTables: readonly string[] = ['holdfast_events', 'holdfast_event_
 const columnsSql = `SELECT attname AS name, format_type(atttypid, atttypmod) AS type,
     coalesce(base.typname, t.typname) AS "baseType", attgenerated <> '' AS "isComputed",
     atthasdef OR attidentity <> '' OR t.typdefault IS NOT NULL AS "hasDefault",
+    coalesce((SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum),
+      pg_get_expr(t.typdefaultbin, 0)) AS "defaultSql",
     ARRAY(SELECT seqrelid::regclass::text FROM pg_sequence
       WHERE seqrelid = pg_get_serial_sequence($1::text, attname)::regclass OR seqrelid IN (
         SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND (classid, objid) IN (
@@ -93,5 +97,6 @@ const missingError = (what: string): HoldfastError =>
   new HoldfastError(
     'failed_precondition',
     `The migrations do not create ${what} on PostgreSQL, so its data would be lost. ` +
-      'Drop it in SQLite. Or create it in a migration, and then name an empty database.',
+      'Drop it in SQLite. Or create it in a migration that SQLite has applied, as with IF NOT EXISTS and ' +
+      'npx holdfast db migrate, and then name an empty database.',
   );

@@ -18,6 +18,7 @@ import {
   readDatabaseRecords,
   readLastLocation,
   renewDataIdentity,
+  renewRestoreId,
   writeDatabaseRecord,
 } from '../../data-folder/index.ts';
 import type { Migrations } from '../migrations/list.ts';
@@ -106,15 +107,28 @@ export class ServiceDatabaseRecord {
     return this.#current !== undefined || readLastLocation(this.#dataFolder, this.#name) !== undefined;
   }
 
-  /** Whether `db copy` was interrupted after it had copied the service to the database that is now named. */
+  /** Whether `db copy` was interrupted in its last step. The service has not started since. */
+  get isMoving(): boolean {
+    return this.#record?.state === 'moving';
+  }
+
+  /** Whether that copy went to the database that is now named. */
   get isMovingHere(): boolean {
-    return this.#record?.state === 'moving' && isSameLocation(this.#record.location, this.#target);
+    return this.isMoving && isSameLocation(this.#dataLocation, this.#target);
   }
 
   get isOnPostgres(): boolean {
-    return (
-      this.#record !== undefined && this.#record.state !== 'moving' && 'database' in this.#record.location
-    );
+    return this.#record !== undefined && !this.isMoving && 'database' in this.#record.location;
+  }
+
+  /** Whether the service's data should be in the PostgreSQL database that is now named. */
+  get isOnThisDatabase(): boolean {
+    return this.#record?.state === 'in use' && this.#targetKind() === 'same database';
+  }
+
+  /** Whether `db copy` has moved the service's file aside, and it is still there. */
+  get isFileAside(): boolean {
+    return this.#findCopiedFile() !== undefined;
   }
 
   get #restoreId(): string | undefined {
@@ -189,6 +203,9 @@ export class ServiceDatabaseRecord {
   /** The record changes last, so that an interrupted command leaves the service refused, and not empty. */
   #goBack(home: DataHome): DatabaseLocation {
     const file = must(this.#file, 'the file of a copy');
+    // The file gives out again the ids that PostgreSQL has given, so their tokens must end.
+    if (!this.isMoving) renewRestoreId(home);
+
     const copied = isSqliteFileGone(file) ? this.#findCopiedFile() : undefined;
     if (copied !== undefined) moveFileBack(copied);
 
@@ -234,7 +251,7 @@ export class ServiceDatabaseRecord {
       state: this.#record?.state ?? 'unrecorded',
       engine: 'file' in current ? 'sqlite' : 'postgresql',
       file: presenceOf(this.#file),
-      isFileAside: command === 'accept' && this.#findCopiedFile() !== undefined,
+      isFileAside: command === 'accept' && this.isFileAside,
     };
   }
 
