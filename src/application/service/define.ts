@@ -28,7 +28,7 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   readonly discovery: Discovery;
   /** The service's database, open and migrated. Throws if the service declares none. */
   readonly database: Database<Tables>;
-  /** Changes with each `holdfast restore` of the database. `Tokens` then replaces its keys. */
+  /** Changes with each restore, and with the way back from `db copy`. `Tokens` then replaces its keys. */
   readonly restoreId?: string | undefined;
   readonly host: Host;
   readonly log: Logger;
