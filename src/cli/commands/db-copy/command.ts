@@ -2,7 +2,12 @@ import { dirname } from 'node:path';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
 import { claimData, dataDirOf } from '../../../storage/data-folder/index.ts';
-import { CopyTarget, copyRows, keysNotGenerated } from '../../../storage/database/copy/index.ts';
+import {
+  CopyTarget,
+  copyRows,
+  editedMigrationAdvice,
+  keysNotGenerated,
+} from '../../../storage/database/copy/index.ts';
 import { DevelopmentPostgres } from '../../development-postgres.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../../invocation.ts';
 import type { LoadedProject } from '../../project.ts';
@@ -98,7 +103,7 @@ async function confirmKeys(copies: readonly Copy[], invocation: CommandInvocatio
     'SQLite generates these keys and PostgreSQL does not, so an insert that leaves one out would fail:',
     ...lines,
     'In the migrations, declare such a column as {id} or with a default, and then name an empty database.',
-    'Before SQLite takes the edited migration, it needs the line that npx holdfast db status then prints.',
+    editedMigrationAdvice,
     'The copy can go on as it is if the program gives its own ids.',
   ];
   await confirm(warning.join('\n'), invocation);

@@ -2,6 +2,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import type { SourceRow, SourceTable } from './source.ts';
 
+/** SQLite has applied the former text, and would refuse the start, also after the way back. */
+export const editedMigrationAdvice =
+  'If SQLite uses the edited migration too, add the line that npx holdfast db status prints without the URL.';
+
 /** The rows of one table that PostgreSQL would refuse or change, by column and reason. */
 export class BadRows {
   readonly #table: SourceTable;
@@ -36,7 +40,12 @@ export class BadRows {
     const remedy =
       "Correct those values in SQLite. Or correct the column's type in the migrations, and then name an " +
       `empty database.${more}`;
-    const text = [`PostgreSQL would refuse or change values of ${name}.`, ...lines, remedy].join('\n');
+    const text = [
+      `PostgreSQL would refuse or change values of ${name}.`,
+      ...lines,
+      remedy,
+      editedMigrationAdvice,
+    ].join('\n');
     throw new HoldfastError('failed_precondition', text);
   }
 }

@@ -97,6 +97,6 @@ const missingError = (what: string): HoldfastError =>
   new HoldfastError(
     'failed_precondition',
     `The migrations do not create ${what} on PostgreSQL, so its data would be lost. ` +
-      'Drop it in SQLite. Or create it in a migration that SQLite has applied, as with IF NOT EXISTS and ' +
-      'npx holdfast db migrate, and then name an empty database.',
+      'Drop it in SQLite. Or create it in a migration, and then name an empty database. ' +
+      'A new migration counts only once SQLite has applied it.',
   );
