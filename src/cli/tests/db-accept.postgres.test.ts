@@ -21,7 +21,8 @@ function recordKeys(project) {
       const { database } = context;
       const tokens = await Tokens.open(context);
       tokens.close();
-      if (context.name === 'staff') writeFileSync('keys', tokens.publicKeys.keys.map(({ kid }) => kid).join());`,
+      const ids = tokens.publicKeys.keys.map(({ kid }) => kid);
+      if (context.name === 'staff') writeFileSync('keys', ids.join());`,
   );
   project.write(
     'users.js',
